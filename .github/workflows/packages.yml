@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.13" # as in the packages
+          python-version-file: .python-version
       - name: Install a Linux with OpenSSH, as the node of the round trip
         if: runner.os == 'Windows'
         uses: Vampire/setup-wsl@v6
@@ -69,7 +69,7 @@ jobs:
       matrix:
         include:
           - system: linux
-            packages: python3-dev binutils rpm
+            packages: binutils rpm
           - system: windows
             packages: nsis wixl msitools gcc-mingw-w64-x86-64 librsvg2-bin osslsigncode
           - system: macos
@@ -77,9 +77,18 @@ jobs:
     steps:
       - run: |
           apt-get update
-          apt-get install -y --no-install-recommends git curl ca-certificates python3-venv ${{ matrix.packages }}
+          apt-get install -y --no-install-recommends git curl bzip2 ca-certificates ${{ matrix.packages }}
       - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v2
+        id: python
+        with:
+          init-shell: none
+          environment-name: python
+          create-args: --channel conda-forge python=3.14
+      - run: echo "$PYTHON_HOME/bin" >>"$GITHUB_PATH"
+        env:
+          PYTHON_HOME: ${{ steps.python.outputs.environment-path }}
       - name: Check that the tag names this version
         if: github.ref_type == 'tag'
         run: packaging/release notes "$GITHUB_REF_NAME" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
@@ -194,7 +203,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       - uses: actions/download-artifact@v7
         with:
           name: built-macos
@@ -247,6 +256,9 @@ jobs:
           pattern: image-*
           merge-multiple: true
           path: dist
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - run: packaging/release checksums
       - run: packaging/release notes "$GITHUB_REF_NAME" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" >notes.md
       - run: gh release create "$GITHUB_REF_NAME" --verify-tag --title "NAS Cluster GUI ${GITHUB_REF_NAME#v}" --notes-file notes.md dist/*

@@ -25,7 +25,7 @@ jobs:
       - &prepare
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends git curl bzip2 ca-certificates python3
+          apt-get install -y --no-install-recommends git curl bzip2 ca-certificates
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - &checkout
         uses: actions/checkout@v5
@@ -33,8 +33,15 @@ jobs:
           fetch-depth: 0 # Some tests run earlier releases.
       - &micromamba
         uses: mamba-org/setup-micromamba@v2
+        id: python
         with:
           init-shell: none
+          environment-name: python
+          create-args: --channel conda-forge python=3.14
+      - &python
+        run: echo "$PYTHON_HOME/bin" >>"$GITHUB_PATH"
+        env:
+          PYTHON_HOME: ${{ steps.python.outputs.environment-path }}
       - run: .ci/run
       - &keep-output
         uses: actions/upload-artifact@v6
@@ -56,5 +63,6 @@ jobs:
       - *prepare
       - *checkout
       - *micromamba
+      - *python
       - run: ./run test all --shard ${{ matrix.shard }}/8
       - *keep-output

@@ -43,7 +43,7 @@ def _run_and_report(options: Namespace) -> int:
     """Run the command and report its errors. Errors while writing the output are raised."""
     try:
         return int(_find_handler(options)(options))
-    except (BrokenPipeError, OutputError):
+    except BrokenPipeError, OutputError:
         raise
     except Interrupted as stopped:
         return int(stopped.exit_code)

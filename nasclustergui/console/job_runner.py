@@ -9,7 +9,7 @@ from _thread import interrupt_main
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from types import FrameType
-from typing import TYPE_CHECKING, Protocol, TypeVar
+from typing import TYPE_CHECKING, Protocol
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.terminal import print_stderr
@@ -21,7 +21,6 @@ from nasclustergui.core.units import estimate_text, format_percent
 if TYPE_CHECKING:
     from nasclustergui.remote.ssh.nodes import SshNodes
 
-T = TypeVar("T")
 POLL_INTERVAL = 0.1  # Seconds between checks for progress and signals.
 CANCEL_TIMEOUT = 1.0  # Seconds to wait for a query after Ctrl-C; an unresponsive node could block it for much longer.
 IMPORTLIB_PREFIX = "<frozen importlib"  # The file name prefix of Python's import machinery.
@@ -37,7 +36,7 @@ class Interrupted(Exception):
         self.exit_code = code
 
 
-def run_job(job: Job, task: Callable[[Job], T], *, read_only: bool = False) -> T:
+def run_job[T](job: Job, task: Callable[[Job], T], *, read_only: bool = False) -> T:
     """Run the task in a worker thread, wait for it, and return its result or re-raise its error.
 
     The first Ctrl-C or SIGTERM cancels the job and waits for it to end, including any rollback; the second exits
@@ -79,13 +78,13 @@ class ConnectedSession(Protocol):
     nodes: SshNodes
 
 
-def run_query(session: ConnectedSession, title: str, task: Callable[[Job], T]) -> T:
+def run_query[T](session: ConnectedSession, title: str, task: Callable[[Job], T]) -> T:
     """Connect to the nodes and run a read-only task with `run_job`."""
     session.nodes.connect_all()
     return run_without_progress(title, task)
 
 
-def run_without_progress(title: str, task: Callable[[Job], T]) -> T:
+def run_without_progress[T](title: str, task: Callable[[Job], T]) -> T:
     """Run a task with `run_job`, without printing its progress."""
     return run_job(Job(title, unlisted=True), task)
 

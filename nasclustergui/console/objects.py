@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from argparse import Namespace
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.table import print_result
@@ -12,14 +12,12 @@ from nasclustergui.core.errors import NotFound, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 
-T = TypeVar("T")
-
 
 def is_show_command(options: Namespace) -> bool:
     return "shown_name" in options
 
 
-def select_objects(
+def select_objects[T](
     options: Namespace, objects: Iterable[T], name_of: Callable[[T], str], *, is_complete: bool = True
 ) -> list[T]:
     """Return all objects for `list`, and only the named one for `show`.

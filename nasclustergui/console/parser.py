@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import re
 import sys
 from collections import deque
 from collections.abc import Callable, Mapping, Sequence
@@ -21,6 +22,8 @@ COMMAND_METAVAR = "-- COMMAND"  # The metavar of an argument that receives every
 # Marks a positional argument, even one that starts with "-". Real arguments cannot contain NUL.
 _POSITIONAL_MARK = "\0"
 _HELP_OPTIONS = ("-h", "--help")
+# argparse would take any word with a dash and a digit at its start for a number, such as "-5MB".
+_NEGATIVE_NUMBER = re.compile(r"-(\d+|\d*\.\d+)$")
 
 install_translations()
 
@@ -44,8 +47,10 @@ class CommandParser(argparse.ArgumentParser):
     build_complete_parser: Callable[[], CommandParser] | None = None
 
     def __init__(self, **options: Any) -> None:
-        """Disable abbreviations, so that `--y` is not taken for `--yes`."""
-        super().__init__(**options, allow_abbrev=False)
+        """Disable abbreviations, so that `--y` is not taken for `--yes`, and argparse's colours."""
+        options.update(allow_abbrev=False, color=False)
+        super().__init__(**options)
+        self._negative_number_matcher = _NEGATIVE_NUMBER
         self.register("type", int, whole_number)  # for error messages without Python's type names
         self.register("type", float, decimal_number)
 

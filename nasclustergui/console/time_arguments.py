@@ -32,7 +32,7 @@ def parse_time_us(text: str, field: str, now: float | None = None) -> int | None
     for time_format in _TIME_FORMATS:
         try:
             return round(time.mktime(time.strptime(text, time_format)) * 1e6)
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             continue
     hint = _("Use a format such as 15m, 2h, 3d, today, 14:30 or 2026-11-23 14:30.")
     raise InvalidInput(_("“{text}” is not a valid time.").format(text=text), field=field, hint=hint)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import Any, ClassVar, Generic, Self, TypeVar
+from typing import Any, ClassVar, Self
 
 from nasclustergui.core.check_args import from_args, to_args
 from nasclustergui.core.errors import NasError, PlanOutdated
@@ -14,10 +14,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import DEFAULT_TIMEOUT, Postcondition
 
-Source = TypeVar("Source")
 
-
-class Check(ABC, Generic[Source]):
+class Check[Source](ABC):
     """A statement about the cluster, tested against the `check_source` of a driver, which is usually its manager.
 
     A subclass is a frozen dataclass. A plan stores its name and its fields (see `core.check_args`), so neither may

@@ -12,11 +12,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, fields
 from functools import cache
 from types import NoneType, UnionType
-from typing import Annotated, Any, TypeVar, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, get_args, get_origin, get_type_hints
 
 from nasclustergui.core.stored import stored_fields
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -66,7 +64,7 @@ def to_args(check: Any) -> dict[str, str]:
     return args
 
 
-def from_args(kind: type[T], args: Mapping[str, str]) -> T:
+def from_args[T](kind: type[T], args: Mapping[str, str]) -> T:
     """Create the dataclass from stored arguments. Raises TypeError if one is missing, or ValueError if malformed."""
     dataclass_type: type = kind
     arguments = _arguments(dataclass_type)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.errors import CommandFailed
@@ -15,7 +15,6 @@ from nasclustergui.core.stored import stored_as
 
 __all__ = ["DEFAULT_TIMEOUT", "Command", "Query", "Result", "Secret", "check_result", "hide_secrets", "secrets_held"]
 
-T = TypeVar("T")
 
 DEFAULT_TIMEOUT = 30.0
 
@@ -110,7 +109,7 @@ class Result:
 
 
 @dataclass(frozen=True)
-class Query(Generic[T]):
+class Query[T]:
     """A read-only command together with the parser for its output.
 
     The parser receives the whole Result, because many tools report failure with exit status 0.

@@ -5,12 +5,9 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Generic, TypeVar
 
 from nasclustergui.core.errors import CommandFailed, UnexpectedOutput
 from nasclustergui.core.i18n import _, join_sentences
-
-T = TypeVar("T", bound=Hashable)
 
 
 @dataclass(frozen=True)
@@ -23,7 +20,7 @@ class DependencyFault:
 
 
 @dataclass(frozen=True)
-class BrokenChain(Generic[T]):
+class BrokenChain[T: Hashable]:
     """A fault of the last of the `links`, each of which needs the next."""
 
     links: tuple[T, ...]
@@ -39,7 +36,7 @@ class BrokenChain(Generic[T]):
         return join_sentences(chain, self.fault.text)
 
 
-def find_broken_chains(
+def find_broken_chains[T: Hashable](
     roots: Sequence[T], inspect: Callable[[T], Iterable[T | DependencyFault]]
 ) -> Iterator[BrokenChain[T]]:
     """Inspect the roots and all that they need, once each, and yield every fault with its shortest chain.

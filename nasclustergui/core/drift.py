@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable
-from typing import TYPE_CHECKING, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.events import Action, Severity
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.stored import stored_as
 
-H = TypeVar("H", bound=Hashable)
 DriftPlanner = Callable[[str], Plan]  # Takes the cluster's name. Raises NasError if the change is not possible now.
 
 
@@ -74,7 +73,7 @@ class Drift(NamedTuple):
         return self.desired_value, self.file_value, self.running_value
 
 
-def most_common(values: Iterable[H]) -> H:
+def most_common[H: Hashable](values: Iterable[H]) -> H:
     """Return the most common value, or the first one in a tie."""
     return Counter(values).most_common(1)[0][0]
 

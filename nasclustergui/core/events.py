@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import IntEnum, StrEnum
-from typing import TYPE_CHECKING, Protocol, TypeVar
+from typing import TYPE_CHECKING, Protocol
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.stored import stored_as
@@ -27,10 +27,7 @@ class _HasSeverity(Protocol):
     def severity(self) -> Severity: ...
 
 
-_Rated = TypeVar("_Rated", bound=_HasSeverity)
-
-
-def sort_by_severity(items: Iterable[_Rated]) -> tuple[_Rated, ...]:
+def sort_by_severity[Rated: _HasSeverity](items: Iterable[Rated]) -> tuple[Rated, ...]:
     """Return the most severe items first, keeping the order of equal ones."""
     return tuple(sorted(items, key=lambda item: -item.severity))
 

@@ -8,7 +8,7 @@ from typing import NamedTuple
 import numpy as np
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.series import TimeArray, ValueArray
+from nasclustergui.core.series import FloatArray, TimeArray
 
 FULL_SOON_SECONDS = 14 * 86400.0  # A forecast within this time is a warning.
 _BUCKETS = 12  # The history is split into this many buckets. Using each bucket's median ignores short-lived files.
@@ -71,13 +71,13 @@ class Trend(NamedTuple):
         return Forecast(remaining / self.fast, remaining / self.likely, remaining / self.slow, self.history)
 
 
-def forecast_time_until_full(times: TimeArray, values: ValueArray, full: float = 100.0) -> Forecast | None:
+def forecast_time_until_full(times: TimeArray, values: FloatArray, full: float = 100.0) -> Forecast | None:
     """Forecast when the values reach `full`, or return None if growth is uncertain or that point is too far away."""
     trend = estimate_trend(times, values)
     return trend.forecast(max(full - float(values[~np.isnan(values)][-1]), 0.0)) if trend else None
 
 
-def estimate_trend(times: TimeArray, values: ValueArray) -> Trend | None:
+def estimate_trend(times: TimeArray, values: FloatArray) -> Trend | None:
     """Return how fast the values change, or None if they are too few.
 
     Uses the Theil-Sen slope and its confidence interval, so that a short burst of writes does not count as growth.

@@ -20,7 +20,7 @@ def key_expiry(armored: str, fingerprint: str) -> float | None:
     blocks = re.findall(r"\n\n([A-Za-z0-9+/\n]+?(?<!\n)=*)\n[=-]", armored)
     try:
         expiries = list(_signed_expiries(b"".join(map(b64decode, blocks)), bytes.fromhex(fingerprint)))
-    except (ValueError, LookupError):
+    except ValueError, LookupError:
         return None
     return max(expiries)[1] if expiries else None
 

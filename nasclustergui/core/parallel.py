@@ -6,13 +6,11 @@ import threading
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import copy_context
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn
 
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.threads import wake_on_cancel
-
-T = TypeVar("T")
 
 
 class _Outcomes(dict[str, Any]):
@@ -24,7 +22,7 @@ class _Outcomes(dict[str, Any]):
         raise Cancelled if name in self._cancelled else KeyError(name)
 
 
-def gather_outcomes(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> dict[str, T | NasError]:
+def gather_outcomes[T](tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> dict[str, T | NasError]:
     """Run each task in its own thread and return the results and NasErrors by name, in the order given.
 
     Each task receives a job that is cancelled along with `job`. In that case Cancelled is raised immediately and the
@@ -65,7 +63,7 @@ def gather_outcomes(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = N
     return _Outcomes({name: results[name] for name in tasks})
 
 
-def gather_or_raise(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> dict[str, T]:
+def gather_or_raise[T](tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> dict[str, T]:
     """Like `gather_outcomes`, but raise the first NasError or Cancelled once all tasks have ended."""
     results = {}
     outcomes = gather_outcomes(tasks, job)

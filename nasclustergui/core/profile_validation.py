@@ -7,7 +7,6 @@ import shlex
 import unicodedata
 from collections.abc import Iterable, Iterator
 from pathlib import PurePosixPath, PureWindowsPath
-from typing import TypeVar
 from urllib.parse import urlsplit
 
 from nasclustergui.core.errors import InvalidInput
@@ -15,8 +14,6 @@ from nasclustergui.core.home_paths import starts_at_home
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import NodeProfile, NodeRole, NodeService, Profile, ServerKind, ServerProfile
 from nasclustergui.core.text import printable
-
-T = TypeVar("T")
 
 ROLES = ("", *(role.value for role in NodeRole))
 _HOST_PATTERN = re.compile(r"[A-Za-z0-9_]([A-Za-z0-9_.-]{0,252}[A-Za-z0-9_])?\.?")
@@ -240,7 +237,7 @@ def _check_duplicates(nodes: tuple[NodeProfile, ...]) -> Iterator[InvalidInput]:
         yield _error("nodes", _("Two nodes use the host “{host}”."), host=f"{host}:{port}" if port else host)
 
 
-def _duplicates(items: Iterable[T]) -> list[T]:
+def _duplicates[T](items: Iterable[T]) -> list[T]:
     listed = list(items)
     return [item for item in dict.fromkeys(listed) if listed.count(item) > 1]
 

@@ -10,15 +10,12 @@ from collections.abc import Callable, Hashable, Mapping
 from contextvars import ContextVar
 from dataclasses import replace
 from functools import wraps
-from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Recipe
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 _plan_time: ContextVar[float | None] = ContextVar("plan_time", default=None)
 
@@ -51,7 +48,7 @@ def with_steps_of_chained_plans(plan: Plan) -> Plan:
     return replace(plan, steps=tuple(steps), follow_up_recipe=None)
 
 
-def rebuildable_from_fresh_state(function: Callable[P, Plan]) -> Callable[P, Plan]:
+def rebuildable_from_fresh_state[**P](function: Callable[P, Plan]) -> Callable[P, Plan]:
     """Decorate a pure planning function so that its plans carry their recipe and can be rebuilt from fresh state."""
 
     @wraps(function)
@@ -76,7 +73,7 @@ class Replanner:
         self.job = job
         self._cache: dict[Hashable, object] = {}
 
-    def __call__(self, old: T) -> T:
+    def __call__[T](self, old: T) -> T:
         """Return the current version of a planning argument.
 
         Raises NasError if it is unavailable or gone, and Cancelled.
@@ -88,7 +85,7 @@ class Replanner:
         reader = self._readers.get(type(old))
         return old if reader is None else cast(T, reader(old, self))
 
-    def read_cached(self, key: Hashable, read: Callable[[Job], T]) -> T:
+    def read_cached[T](self, key: Hashable, read: Callable[[Job], T]) -> T:
         """Return the result of `read`, calling it only once per key."""
         if key not in self._cache:
             self._cache[key] = read(self.job)

@@ -12,6 +12,7 @@ from nasclustergui.core.metrics import NodeMetricsSample
 
 TimeArray = npt.NDArray[np.float64]
 ValueArray = npt.NDArray[np.float32]
+FloatArray = npt.NDArray[np.floating]  # values of either precision
 
 # The `NodeMetricsSample` fields and properties that a SeriesStore keeps.
 METRICS = (

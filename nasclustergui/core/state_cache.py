@@ -4,14 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from functools import wraps
-from typing import Any, TypeVar, TypeVarTuple
+from typing import Any
 
 from nasclustergui.core.i18n import language
 from nasclustergui.core.unchanged import LastResultCache
-
-S = TypeVar("S")
-T = TypeVar("T")
-Arguments = TypeVarTuple("Arguments")
 
 # The fields of a state that only say when it was read.
 READ_TIME_FIELDS = ("read_at", "status_read_at", "swarm_read_at", "status_at")  # The last is for external states.
@@ -23,7 +19,7 @@ def comparable_fields(state: Any) -> dict[str, object]:
     return values | {name: bool(values[name]) for name in READ_TIME_FIELDS if name in values}
 
 
-def cached_while_unchanged(
+def cached_while_unchanged[S, *Arguments, T](
     derive: Callable[[S, *Arguments], Iterable[T]], key: Callable[[S], object] = comparable_fields
 ) -> Callable[[S, *Arguments], tuple[T, ...]]:
     """Wrap a pure function so that it runs only if the state's content or another argument differs from the last call.

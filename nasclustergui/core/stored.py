@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from functools import cache
-from typing import TypeVar
-
-T = TypeVar("T", bound=type)
 
 _STORED_NAMES = "__stored_names__"
 
 
-def stored_as(**stored_names: str) -> Callable[[T], T]:
+def stored_as[T: type](**stored_names: str) -> Callable[[T], T]:
     """Declare the stored name of each field that is called differently in the code.
 
     Stored names never change. To rename the field `asked` to `queried_node`, decorate its class with

@@ -6,7 +6,6 @@ import re
 from collections import defaultdict
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Generic, TypeVar
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -36,10 +35,7 @@ class TextFile:
         return re.findall(r"[^\n]*\n|[^\n]+", self.raw.decode(self.encoding))
 
 
-F = TypeVar("F", bound=TextFile)
-
-
-class LineEdits(Generic[F]):
+class LineEdits[F: TextFile]:
     """Pending edits to a file, addressed by the original line indexes."""
 
     def __init__(self, file: F) -> None:

@@ -3,13 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Generic, ParamSpec, TypeVar
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 
-class LastResultCache(Generic[T]):
+class LastResultCache[T]:
     """A thread-safe cache of one result.
 
     Unlike `functools.lru_cache`, it needs no hashable inputs, and compares identical ones in constant time.
@@ -26,7 +22,7 @@ class LastResultCache(Generic[T]):
         return result
 
 
-def reuse_last_result(function: Callable[P, T]) -> Callable[P, T]:
+def reuse_last_result[**P, T](function: Callable[P, T]) -> Callable[P, T]:
     """Wrap a pure function so that it returns the same object as last time while its arguments are equal.
 
     Create one wrapper for each source of data.

@@ -6,11 +6,9 @@ import posixpath
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import Generic, TypeVar
 
 from nasclustergui.core.job import Job
 
-H = TypeVar("H")
 MIN_GROWTH_SECONDS = 86400  # Two scans that are closer say nothing about growth.
 
 
@@ -84,7 +82,7 @@ class UsageReport:
 
 
 @dataclass(frozen=True)
-class UsageTarget(Generic[H]):
+class UsageTarget[H]:
     """A volume that can be scanned through a subsystem's handle. Both functions block, and take a directory.
 
     Attributes:

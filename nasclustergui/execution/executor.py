@@ -140,7 +140,7 @@ class Executor:
         self._check_with_drivers(plan, job)
         try:
             self._run_chain(plan, job, all_outcomes, typed_confirmation, lock_timeout)
-        except (OutcomeUnknown, LockLost, AuditFailed):
+        except OutcomeUnknown, LockLost, AuditFailed:
             raise
         except NasError:
             has_changes = any(outcome.state in (StepState.DONE, StepState.NOT_IN_EFFECT) for outcome in all_outcomes)

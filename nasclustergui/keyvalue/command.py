@@ -5,7 +5,6 @@ from __future__ import annotations
 from argparse import Namespace
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TypeVar
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
@@ -14,8 +13,6 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.keyvalue.keyspace import KeySpace
 from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.session.session import Session
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -31,7 +28,7 @@ class KeyCommandContext:
     def cluster_name(self) -> str:
         return self.session.profile.name
 
-    def run_query(self, title: str, query: Callable[..., T], *args: object) -> T:
+    def run_query[T](self, title: str, query: Callable[..., T], *args: object) -> T:
         """Call `query(keyspace, *args, job)` in a job and return its result."""
         return run_without_progress(title, lambda job: query(self.keyspace(), *args, job))
 

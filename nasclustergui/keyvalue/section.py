@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from PySide6.QtWidgets import QWidget
 
@@ -16,11 +16,8 @@ from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.action_set import ActionSection
 
-T = TypeVar("T")
-KeySpaceT = TypeVar("KeySpaceT", bound=KeySpace)
 
-
-class KeyReader(BackgroundReader[KeySpaceT]):
+class KeyReader[KeySpaceT: KeySpace](BackgroundReader[KeySpaceT]):
     """Runs queries on one store. `page_id` is the page that handles the commands of its tabs."""
 
     def __init__(
@@ -56,7 +53,7 @@ class KeyValueSection(ActionSection):
     def action_state(self) -> Any:
         return self.location
 
-    def run_query(
+    def run_query[T](
         self, work: Callable[[Any, Job], T], on_done: Callable[[T], object], on_failed: Callable[..., object]
     ) -> None:
         """Run a query requested by the user, cancelling the previous one."""

@@ -242,7 +242,7 @@ def local_user_name() -> str:
     """Return the user's login name, or the numeric ID if the system has no name for it."""
     try:
         return getpass.getuser()
-    except (OSError, KeyError, ImportError):  # The user is not in the password database.
+    except OSError, KeyError, ImportError:  # The user is not in the password database.
         return str(os.getuid()) if hasattr(os, "getuid") else ""
 
 
@@ -313,6 +313,6 @@ def parse_line(line: bytes) -> dict[str, Any] | None:
     try:
         check_json_limits(line)
         data = json.loads(line)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     return data if isinstance(data, dict) else None

@@ -317,5 +317,5 @@ def _text(entry: dict[str, Any], name: str) -> str:
 def _timestamp(entry: dict[str, Any]) -> float | None:
     try:
         return datetime.fromisoformat(_text(entry, "at")).timestamp()
-    except (ValueError, OverflowError, OSError):
+    except ValueError, OverflowError, OSError:
         return None

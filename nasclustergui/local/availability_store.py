@@ -29,7 +29,7 @@ def _read(path: Path) -> Histories:
     try:
         entries = json.loads(read_limited(path, MAX_FILE_BYTES))["endpoints"]
         histories = {key: from_json_data(EndpointHistory, entry) for key, entry in entries.items()}
-    except (OSError, ValueError, TypeError, KeyError, AttributeError, RecursionError):
+    except OSError, ValueError, TypeError, KeyError, AttributeError, RecursionError:
         return {}
     return {key: history for key, history in histories.items() if _has_plausible_times(history)}
 

@@ -10,7 +10,6 @@ import ipaddress
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
-from typing import TypeVar
 
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
@@ -24,7 +23,6 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.ip_addresses import is_ip_address
 from nasclustergui.core.stored import stored_as
 
-E = TypeVar("E", bound=x509.ExtensionType)
 SigningKey = rsa.RSAPrivateKey | ec.EllipticCurvePrivateKey | ed25519.Ed25519PrivateKey | ed448.Ed448PrivateKey
 
 MAX_COMMON_NAME_BYTES = 64  # RFC 5280
@@ -404,12 +402,12 @@ def _public_key_der(key: object) -> bytes:
 def _is_issued_by(child: x509.Certificate, parent: x509.Certificate) -> bool:
     try:
         child.verify_directly_issued_by(parent)
-    except (ValueError, TypeError, InvalidSignature, UnsupportedAlgorithm):
+    except ValueError, TypeError, InvalidSignature, UnsupportedAlgorithm:
         return False
     return True
 
 
-def _extension(certificate: x509.Certificate, kind: type[E]) -> E | None:
+def _extension[E: x509.ExtensionType](certificate: x509.Certificate, kind: type[E]) -> E | None:
     try:
         return certificate.extensions.get_extension_for_class(kind).value
     except x509.ExtensionNotFound:

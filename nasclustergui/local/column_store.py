@@ -17,7 +17,7 @@ def load_column_choices(path: Path) -> dict[str, ColumnChoices]:
     """Return the choices by table ID."""
     try:
         tables = json.loads(read_limited(path, DEFAULT_MAX_FILE_BYTES))
-    except (OSError, ValueError, RecursionError):
+    except OSError, ValueError, RecursionError:
         return {}
     if not isinstance(tables, dict):
         return {}

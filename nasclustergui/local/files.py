@@ -268,6 +268,6 @@ def _try_lock(handle: int) -> bool:
     """Try to take the lock and return whether that succeeded. Errors other than contention are raised."""
     try:
         _lock(handle, acquire=True)
-    except (BlockingIOError, PermissionError):
+    except BlockingIOError, PermissionError:
         return False
     return True

@@ -7,14 +7,12 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
-from typing import BinaryIO, TypeVar
+from typing import BinaryIO
 
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.local.files import create_private_file, replace_file, retry_while_in_use, temporary_sibling
-
-T = TypeVar("T")
 
 
 def timestamped_path(stem: str, suffix: str) -> str:
@@ -33,7 +31,7 @@ def check_new_path(path: Path) -> None:
         raise InvalidInput(_("The directory {path} does not exist.").format(path=path.parent), field="path")
 
 
-def write_verified(path: Path, write: Callable[[BinaryIO], object], verify: Callable[[Path], T]) -> T:
+def write_verified[T](path: Path, write: Callable[[BinaryIO], object], verify: Callable[[Path], T]) -> T:
     """Write a private temporary file, verify it and give it its name. Returns the result of `verify`.
 
     Raises InvalidInput, NasError or the errors of the two functions, after deleting the partial file.

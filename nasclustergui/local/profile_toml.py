@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import MISSING, fields
-from typing import Any, TypeVar
+from typing import Any
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.home_paths import expand_home
@@ -23,8 +23,6 @@ from nasclustergui.core.profile import (
     SshDefaults,
 )
 from nasclustergui.local.toml_files import display_path, format_toml, parse_toml
-
-T = TypeVar("T")
 
 TOP_KEYS = (
     "name",
@@ -100,8 +98,9 @@ def _parse_service(data: Mapping[str, Any], service: NodeService, source: str) -
 
 
 def _parse_node(table: _Table) -> NodeProfile:
-    values = {"name": "", "host": "", "role": ""} | table.values(NodeProfile)
-    return NodeProfile(**values | {"role": _normalize(values["role"])})
+    values: dict[str, Any] = {"name": "", "host": "", "role": ""} | table.values(NodeProfile)
+    values["role"] = _normalize(values["role"])
+    return NodeProfile(**values)
 
 
 def _normalize(text: str) -> str:
@@ -135,7 +134,7 @@ class _Table:
         text = _("{file}: {key} must be {expected}.").format(file=self.source, key=name, expected=expected)
         return InvalidInput(text, field=name)
 
-    def get(self, key: str, default: T) -> T:
+    def get[T](self, key: str, default: T) -> T:
         """Return a value, which must have the same type as `default`, or the default if it is missing."""
         value = self.data.get(key, default)
         if isinstance(default, tuple) and isinstance(value, list) and all(isinstance(item, str) for item in value):

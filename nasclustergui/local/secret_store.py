@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.i18n import _
@@ -17,7 +17,6 @@ from nasclustergui.local.credentials import Credentials
 if TYPE_CHECKING:
     from keyring.backend import KeyringBackend
 
-T = TypeVar("T")
 SERVICE = "nasclustergui"
 
 
@@ -82,7 +81,7 @@ class SecretStore:
             if self._call_keyring(lambda keyring: keyring.get_password(SERVICE, key)) is not None:
                 self._call_keyring(lambda keyring: keyring.delete_password(SERVICE, key))
 
-    def _call_keyring(self, operation: Callable[[KeyringBackend], T]) -> T | None:
+    def _call_keyring[T](self, operation: Callable[[KeyringBackend], T]) -> T | None:
         """Call the keyring and return the result, or None if there is no keyring or it fails."""
         keyring = self._find_keyring()
         try:

@@ -48,7 +48,7 @@ def system_ca_certificates() -> list[bytes]:
 def _read_macos_roots() -> list[bytes]:
     try:
         listing = subprocess.run(LIST_MACOS_ROOTS, capture_output=True, timeout=_KEYCHAIN_TIMEOUT, check=True)
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return []
     return _parse_bundle(listing.stdout)
 

@@ -8,7 +8,6 @@ import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import PurePosixPath
-from typing import TypeVar
 
 from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.command import Command, Secret
@@ -19,7 +18,6 @@ from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resources import load_compact_script, load_script
 from nasclustergui.machines.scripts import shell
 
-T = TypeVar("T")
 NO_BACKUP = "none"  # A value of `backup_suffix`
 # The arguments are pairs of a path and its number of bytes in standard input.
 _REPLACE_EACH = 'while [ $# -gt 0 ]; do replace_file --size "$2" "$1" || exit; shift 2; done'
@@ -232,7 +230,7 @@ def files_deleted_postcondition(*paths: str) -> Postcondition:
     return command_succeeds(_("Deleted: {files}").format(files=", ".join(paths)), command, expected_output="")
 
 
-def parse_settings(kind: type[T], text: str, *, node: str, path: str) -> T:
+def parse_settings[T](kind: type[T], text: str, *, node: str, path: str) -> T:
     """Parse the JSON in which a setup has stored its settings on a node. Raises UnexpectedOutput."""
     try:
         settings: T = from_json_data(kind, json.loads(text))

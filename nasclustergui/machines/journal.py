@@ -54,7 +54,7 @@ def _parse_event(node: str, line: str) -> Event | None:
         at = int(fields["__REALTIME_TIMESTAMP"]) / 1e6
         message_id = fields["MESSAGE_ID"]
         unit = fields.get("UNIT", "")
-    except (KeyError, TypeError, ValueError, RecursionError):
+    except KeyError, TypeError, ValueError, RecursionError:
         return None
     kinds = {
         STARTED: (Severity.INFO, _("{service} started on {node}")),

@@ -125,7 +125,7 @@ def _parse_device(address: str, lines: Sequence[str]) -> UpsReading:
     def number(name: str) -> int | None:
         try:
             return round(float(values[name]))
-        except (KeyError, ValueError, OverflowError):
+        except KeyError, ValueError, OverflowError:
             return None
 
     return UpsReading(

@@ -10,7 +10,6 @@ import json
 import threading
 from collections.abc import Callable, Iterable
 from contextlib import suppress
-from typing import TypeVar
 
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import Cancelled, NasError, StoreError
@@ -22,7 +21,6 @@ from nasclustergui.remote.etcd.client import EtcdClient, read_page, watch_range
 from nasclustergui.remote.etcd.users import readable_ranges
 from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, WatchState, WatchStateKind, prefix_end
 
-T = TypeVar("T")
 ETCD_SOURCE = "etcd"  # The source of etcd's responses, and the name of its key stream.
 KEYS_READABLE_REQUEST = "readable"  # The key under which it is recorded whether etcd's keys could be read.
 
@@ -48,7 +46,7 @@ class EtcdRecorder:
         self._has_listing = False  # Whether the file has the listing, so that the watch's changes suffice.
         self._watched: tuple[KeyRange, ...] = ()
 
-    def record_call(self, request: str, call: Callable[[], T]) -> T:
+    def record_call[T](self, request: str, call: Callable[[], T]) -> T:
         """Run `call`, record its result or error, and pass it on."""
         try:
             answer = call()

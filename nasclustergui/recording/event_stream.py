@@ -62,7 +62,7 @@ def deserialize_batches(entries: Iterable[StreamEntry]) -> tuple[EventBatch, ...
     """Deserialize all entries, oldest first. Return none if the stream has an unknown format."""
     try:
         return tuple(map(read_batch, entries))
-    except (KeyError, TypeError, ValueError, AttributeError, OverflowError):
+    except KeyError, TypeError, ValueError, AttributeError, OverflowError:
         return ()
 
 

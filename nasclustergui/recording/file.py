@@ -21,7 +21,7 @@ from contextlib import AbstractContextManager, ExitStack, closing, contextmanage
 from hashlib import blake2b
 from itertools import islice
 from pathlib import Path
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
@@ -39,7 +39,6 @@ _MAX_COMPRESSED_BLOCK = 8 * 1024  # A stream starts a new block beyond this comp
 _ENTRY_HEADER = struct.Struct("<dI")  # Unix time, length
 _MAX_UNCOMPRESSED_BLOCK = 4 * 2**20  # A stream starts a new block beyond this uncompressed size.
 _MALFORMED_DATA_ERRORS = (TypeError, ValueError, LookupError, AttributeError, OverflowError, RecursionError)
-T = TypeVar("T")
 
 _TABLES = f"""
 PRAGMA application_id = {APPLICATION_ID};
@@ -398,7 +397,7 @@ def _unpack_entries(body: bytes) -> Iterator[StreamEntry]:
         offset += length
 
 
-def _at_most(entries: Iterable[T], limit: int) -> list[T]:
+def _at_most[T](entries: Iterable[T], limit: int) -> list[T]:
     items = list(islice(entries, limit + 1))
     if len(items) > limit:
         raise LimitExceeded(_("The recording has more than {n} entries.").format(n=format_count(limits.MAX_ROWS)))

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from types import SimpleNamespace
-from typing import Any, TypeVar
+from typing import Any
 
 from nasclustergui.core.clock import note_response_timestamp
 from nasclustergui.core.codec import from_json_data
@@ -28,7 +28,6 @@ from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT
 from nasclustergui.remote.etcd.watch import KeyHistory, KeyWatch
 from nasclustergui.remote.keyvalue.types import KeyValue, OnEvents, OnState, WatchState, WatchStateKind
 
-T = TypeVar("T")
 _OPEN_END = b"\0"  # As range_end, means no upper bound.
 
 
@@ -40,7 +39,7 @@ class PlaybackEtcdClient(EtcdClient):
         self._playback = playback
         self.keys = PlaybackKeys(playback)
 
-    def recorded_call(self, request: Callable[[], str], kind: Callable[[], Any], _call: Callable[[], T]) -> T:
+    def recorded_call[T](self, request: Callable[[], str], kind: Callable[[], Any], _call: Callable[[], T]) -> T:
         """Return the recorded result of a call. `request()` gives its key in the recording, and `kind()` its type."""
         recorded = self._recorded_answer(request())
         if recorded is None:

@@ -143,7 +143,7 @@ class Recorder:
             previous_error = self.error
             try:
                 self.flush()
-            except (OSError, sqlite3.Error, NasError):
+            except OSError, sqlite3.Error, NasError:
                 pass
             except Exception as error:
                 if previous_error is None:

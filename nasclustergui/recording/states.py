@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import wraps
-from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, Protocol, TypeVar, runtime_checkable
+from typing import TYPE_CHECKING, Any, Concatenate, Protocol, runtime_checkable
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.codec import from_json_data, type_hints
@@ -25,8 +25,6 @@ if TYPE_CHECKING:
     from nasclustergui.recording.playback import Playback
     from nasclustergui.recording.recorder import Recorder
 
-P = ParamSpec("P")
-T = TypeVar("T")
 # The two keys under which a subsystem is recorded: its last good state, and the error of its latest refresh (an empty
 # object if that succeeded).
 STATE_REQUEST = "state"
@@ -83,7 +81,7 @@ class StateRecorder:
         self._decoded: tuple[float, Any] = (0.0, None)  # The last decoded state and its start time; decoding is slow.
         self._state_version = 0  # Increases whenever the state changes, so that the recorder can skip repeats.
 
-    def read(self, read_live: Callable[[], T]) -> T:
+    def read[T](self, read_live: Callable[[], T]) -> T:
         """Run `read_live` and record its result or error. During playback, replay the recorded one instead."""
         if (playback := self._source.playback) is not None:
             try:
@@ -186,10 +184,9 @@ class HasStateRecorder(Protocol):
     state_recorder: StateRecorder | None
 
 
-K = TypeVar("K", bound=HasStateRecorder)
-
-
-def record_and_replay(read: Callable[Concatenate[K, P], T]) -> Callable[Concatenate[K, P], T]:
+def record_and_replay[K: HasStateRecorder, **P, T](
+    read: Callable[Concatenate[K, P], T],
+) -> Callable[Concatenate[K, P], T]:
     """Decorate a manager's `read` so that its states are recorded and replayed."""
 
     @wraps(read)

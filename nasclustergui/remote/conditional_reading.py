@@ -5,20 +5,17 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
-from typing import Generic, TypeVar
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandTimeout, NodeError, SudoRefused
 from nasclustergui.core.job import Job
 from nasclustergui.remote.node import Node
 
-T = TypeVar("T")
-
 MAX_AGE = 60.0  # seconds after which the full reading is repeated in any case
 
 
 @dataclass(frozen=True)
-class FullReading(Generic[T]):
+class FullReading[T]:
     """A value and the node that provided it.
 
     Attributes:
@@ -42,14 +39,14 @@ class _Checksum:
 
 
 @dataclass(frozen=True)
-class _CachedReading(Generic[T]):
+class _CachedReading[T]:
     reading: FullReading[T]
     checksum: _Checksum
     read_at: float
     is_stable: bool
 
 
-class ChecksumCachedReader(Generic[T]):
+class ChecksumCachedReader[T]:
     """Repeats a reading only if a checksum of its sources has changed or is unavailable. Thread-safe.
 
     A value may change between the checksum and the reading, and change back later. It is therefore reused only after

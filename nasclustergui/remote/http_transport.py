@@ -6,11 +6,9 @@ import socket
 import ssl
 from collections.abc import Callable
 from contextlib import suppress
-from typing import TypeVar
 
 from nasclustergui.remote.ssh.tunnel import CHUNK_BYTES, Tunnel, current_deadline
 
-T = TypeVar("T")
 CONNECT_TIMEOUT = 5.0  # seconds
 CANCEL_CHECK_INTERVAL = 0.2
 
@@ -57,7 +55,7 @@ class TlsConnection(Tunnel):
     def receive(self, max_bytes: int) -> bytes:
         try:
             return self._complete(lambda: self._tls.read(max_bytes))
-        except (ssl.SSLEOFError, ssl.SSLZeroReturnError):
+        except ssl.SSLEOFError, ssl.SSLZeroReturnError:
             return b""  # HTTP detects a truncated body
 
     def close_underlying(self) -> None:
@@ -67,7 +65,7 @@ class TlsConnection(Tunnel):
         if self._outgoing.pending:
             self._transport.sendall(self._outgoing.read())
 
-    def _complete(self, operation: Callable[[], T]) -> T:
+    def _complete[T](self, operation: Callable[[], T]) -> T:
         """Exchange TLS records until the operation succeeds."""
         while True:
             with suppress(ssl.SSLWantReadError):

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from nasclustergui.core.command import Command, Query, Result, check_result
 from nasclustergui.core.job import Job
 from nasclustergui.remote.ssh.node import SshNode
 
-T = TypeVar("T")
 Node = SshNode
 
 
@@ -31,5 +30,5 @@ def run_checked(node: Node, command: Command, job: Job | None = None) -> Result:
     return check_result(node.name, command, node.run(command, job))
 
 
-def run_query(node: Node, query: Query[T], job: Job | None = None) -> T:
+def run_query[T](node: Node, query: Query[T], job: Job | None = None) -> T:
     return query.parse(node.run(query.command.as_side_effect_free(), job))

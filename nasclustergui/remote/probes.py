@@ -99,7 +99,7 @@ def probe_from_node(node: Node, probes: Sequence[Probe], timeout: float, job: Jo
         try:
             reports = json.loads(result.stdout.splitlines()[-1])
             return [_parse_report(node.name, report) for _probe, report in zip(probes, reports, strict=True)]
-        except (ValueError, TypeError, LookupError):
+        except ValueError, TypeError, LookupError:
             last_error = result.stderr.strip().rpartition("\n")[2]
             if result.status == COMMAND_NOT_FOUND or "command not found" in last_error:
                 reason = _("Python 3 is not installed on {node}.").format(node=node.name)

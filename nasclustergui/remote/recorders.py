@@ -6,7 +6,7 @@ A recording stores a cluster's responses in a file, so that they can be played b
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Protocol, TypeVar
+from typing import TYPE_CHECKING, Protocol
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError, StoreError
@@ -14,8 +14,6 @@ from nasclustergui.core.job import Job
 
 if TYPE_CHECKING:
     from nasclustergui.remote.ssh.link import LinkInfo
-
-T = TypeVar("T")
 
 
 class NodeRecorder(Protocol):
@@ -37,7 +35,7 @@ class EtcdCallRecorder(Protocol):
     def start(self, read_extras: Callable[[Job], None]) -> None:
         """Start recording key changes, and call `read_extras` periodically to record further queries."""
 
-    def record_call(self, request: str, call: Callable[[], T]) -> T:
+    def record_call[T](self, request: str, call: Callable[[], T]) -> T:
         """Run `call`, record its result or error, and pass it on."""
 
     def record_key_read_outcome(self, error: StoreError | None) -> None:

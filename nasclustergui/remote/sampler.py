@@ -250,7 +250,7 @@ class Sampler:
         try:
             with Deadline(OPEN_TIMEOUT) as deadline:
                 channel = open_loop(feed.node, deadline)
-        except (NasError, DeadlineExceeded, Cancelled):
+        except NasError, DeadlineExceeded, Cancelled:
             feed.next_open_at = time.monotonic() + REOPEN_DELAY
         if channel is not None and self._stopped:
             channel.terminate_and_close()
@@ -289,7 +289,7 @@ class Sampler:
             reply = feed.receive()
             if reply is not None:
                 self._handle_reply(feed, reply)
-        except (EOFError, NasError):
+        except EOFError, NasError:
             self._close_session(feed)
         else:
             # Send the first requests without waiting for the next round.

@@ -109,7 +109,7 @@ class UpdateChecker:
         try:
             data = json.loads(read_limited(self._state_file, DEFAULT_MAX_FILE_BYTES))
             return {key: float(data[key]) for key in ("looked", "issued") if key in data}
-        except (OSError, ValueError, TypeError, RecursionError):
+        except OSError, ValueError, TypeError, RecursionError:
             return {}
 
     def _save_state(self, state: Mapping[str, float]) -> None:
@@ -156,7 +156,7 @@ def _version_tuple(version: str) -> tuple[int, ...]:
 
 def _fetch(address: str) -> bytes:
     from http.client import HTTPException
-    from urllib.error import URLError
+    from urllib.error import HTTPError, URLError
     from urllib.request import Request, urlopen
 
     from nasclustergui.local.system_trust import system_tls_context
@@ -168,6 +168,8 @@ def _fetch(address: str) -> bytes:
         with urlopen(request, timeout=REQUEST_TIMEOUT, context=system_tls_context()) as response:
             data: bytes = response.read(MAX_MANIFEST_BYTES + 1)
     except (OSError, ValueError, HTTPException) as error:
+        if isinstance(error, HTTPError):
+            error.close()  # It holds the response.
         reason = error.reason if isinstance(error, URLError) else error
         raise UpdateCheckFailed(_("Could not check for updates: {reason}").format(reason=reason)) from error
     if len(data) > MAX_MANIFEST_BYTES:

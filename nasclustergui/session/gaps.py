@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Protocol
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
@@ -21,8 +21,6 @@ if TYPE_CHECKING:
     from nasclustergui.session.discovery import DiscoveryState
     from nasclustergui.subsystem import Subsystem
 
-S = TypeVar("S")
-
 
 class DiscoveredCluster(Protocol):
     """The parts of `ClusterState` that gaps are derived from."""
@@ -36,9 +34,9 @@ class DiscoveredCluster(Protocol):
     @property
     def discovery(self) -> DiscoveryState: ...
 
-    def state_of(self, subsystem: Subsystem[S, Any]) -> S | None: ...
+    def state_of[S](self, subsystem: Subsystem[S, Any]) -> S | None: ...
 
-    def fresh_state_of(self, subsystem: Subsystem[S, Any]) -> S | None: ...
+    def fresh_state_of[S](self, subsystem: Subsystem[S, Any]) -> S | None: ...
 
 
 def find_coverage_gaps(state: DiscoveredCluster) -> tuple[CoverageGap, ...]:

@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import partial
 from importlib import import_module
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.clock import wall_time
@@ -63,10 +63,6 @@ CONNECT_TIMEOUT = 8.0  # Seconds that a one-time read, as on the command line, w
 SAMPLE_GAP = 0.25  # Seconds between the two samples that a one-time read needs for rates.
 SHORT_GRACE = 0.5  # Extra seconds for a slow node that its peers also report as offline.
 LONG_GRACE = 3.0  # Extra seconds for any other slow node; enough for three lost packets.
-
-S = TypeVar("S")
-T = TypeVar("T")
-M = TypeVar("M", bound=Manager[Any])
 
 
 class Session:
@@ -161,7 +157,7 @@ class Session:
     def has_subsystem(self, subsystem: Subsystem[Any, Any]) -> bool:
         return subsystem.not_configured_error(self.profile) is None
 
-    def require_manager(self, subsystem: Subsystem[S, M]) -> M:
+    def require_manager[S, M: Manager[Any]](self, subsystem: Subsystem[S, M]) -> M:
         """Return the subsystem's manager, the object that reads its state and runs its plan steps.
 
         Raises InvalidInput, with a hint, if the cluster does not have the service.
@@ -174,7 +170,7 @@ class Session:
             raise InvalidInput(_("{service} has no state to read.").format(service=subsystem.name))
         return manager
 
-    def manager(self, subsystem: Subsystem[S, M]) -> M | None:
+    def manager[S, M: Manager[Any]](self, subsystem: Subsystem[S, M]) -> M | None:
         """Return the subsystem's manager, or None if it has none in this cluster."""
         if not subsystem.has_state or not self.has_subsystem(subsystem):
             return None
@@ -232,7 +228,7 @@ class Session:
         subsystems = (subsystem for subsystem in configured_subsystems(self.profile) if subsystem.has_state)
         return next(filter(None, (self.require_manager(each).read_backup_coverage(job) for each in subsystems)), None)
 
-    def _read_from_volume_owner(self, volume: str, read: Callable[[Manager[Any]], T | None]) -> T:
+    def _read_from_volume_owner[T](self, volume: str, read: Callable[[Manager[Any]], T | None]) -> T:
         for subsystem in configured_subsystems(self.profile):
             if subsystem.has_state and (found := read(self.require_manager(subsystem))):
                 return found
@@ -382,7 +378,7 @@ class Session:
             read_errors=errors,
         )
 
-    def _read_once(self, subsystem: Subsystem[S, Any], job: Job) -> S:
+    def _read_once[S](self, subsystem: Subsystem[S, Any], job: Job) -> S:
         """Create the manager in the thread that reads it, so that no subsystem waits for another's imports."""
         state: S = self.require_manager(subsystem).read_once(job)
         return state

@@ -10,7 +10,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from hashlib import sha256
 from pathlib import Path
-from typing import TypeVar
 from urllib.parse import quote, unquote
 
 from nasclustergui.core.check import Check
@@ -31,7 +30,6 @@ from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.subsystem import Cluster
 
-T = TypeVar("T")
 _LOCAL_SETTINGS_FOLDER = "chosen"
 MAX_FILE_BYTES = 2**20
 LOCAL_FILES_DRIVER = "files"  # The driver for steps that change the local files.
@@ -58,7 +56,7 @@ def read_local(cluster: str, prefix: str) -> dict[str, str]:
         raise NasError(_("The cluster-wide settings cannot be read."), details=str(error)) from error
 
 
-def parse(texts: Mapping[str, str], folder: str, value_type: type[T]) -> tuple[dict[str, T], tuple[str, ...]]:
+def parse[T](texts: Mapping[str, str], folder: str, value_type: type[T]) -> tuple[dict[str, T], tuple[str, ...]]:
     """Decode the values in a folder such as "rules/".
 
     Return them by the rest of their key, and the keys of malformed ones.
@@ -69,7 +67,7 @@ def parse(texts: Mapping[str, str], folder: str, value_type: type[T]) -> tuple[d
         if name.startswith(folder):
             try:
                 values[name[len(folder) :]] = from_json_data(value_type, json.loads(text))
-            except (TypeError, KeyError, ValueError, AttributeError, RecursionError):
+            except TypeError, KeyError, ValueError, AttributeError, RecursionError:
                 malformed.append(name)
     return values, tuple(malformed)
 

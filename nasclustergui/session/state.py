@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.disks import Disk, find_mount_point
@@ -27,7 +27,6 @@ from nasclustergui.subsystem import NodeComponent, Role, Subsystem
 if TYPE_CHECKING:
     from nasclustergui.machines.details.model import MachineDetails
 
-S = TypeVar("S")
 # A reading shows that an unreachable node still responds only if it ended this many seconds after the node's last
 # metrics sample. One that ended earlier may have started before the node became unreachable.
 READING_MARGIN = 12.0
@@ -62,11 +61,11 @@ class ClusterState:
         """Everything that exists in the cluster but is not checked, including what users have dismissed."""
         return find_coverage_gaps(self)
 
-    def state_of(self, subsystem: Subsystem[S, Any]) -> S | None:
+    def state_of[S](self, subsystem: Subsystem[S, Any]) -> S | None:
         """Return the subsystem's last good state."""
         return self.states_by_subsystem.get(subsystem.id)
 
-    def fresh_state_of(self, subsystem: Subsystem[S, Any]) -> S | None:
+    def fresh_state_of[S](self, subsystem: Subsystem[S, Any]) -> S | None:
         """Return the subsystem's state, or None if its latest reading failed."""
         return None if subsystem.id in self.read_errors else self.state_of(subsystem)
 

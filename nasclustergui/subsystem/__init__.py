@@ -14,7 +14,7 @@ from nasclustergui.subsystem.base import PlanHooks, SearchHooks, Subsystem
 from nasclustergui.subsystem.binding import lazy_hook
 from nasclustergui.subsystem.health import HealthHooks, ProbeHooks
 from nasclustergui.subsystem.lifecycle import ImpactHooks, LifecycleEvent, LifecycleHooks, LifecycleSteps
-from nasclustergui.subsystem.manager import Cluster, M, Manager, S
+from nasclustergui.subsystem.manager import Cluster, Manager
 from nasclustergui.subsystem.nodes import NodeAction, NodeActionGroup, NodeComponent, NodeHooks, Role
 from nasclustergui.subsystem.overview import (
     Capacity,

@@ -6,7 +6,7 @@ import gzip
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Generic
+from typing import TYPE_CHECKING
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
@@ -16,7 +16,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.resources import load_compact_script
-from nasclustergui.subsystem.manager import Cluster, S
+from nasclustergui.subsystem.manager import Cluster
 from nasclustergui.subsystem.rebuild import RebuildStage
 
 if TYPE_CHECKING:
@@ -166,7 +166,7 @@ def unpack(value: str) -> bytes:
     return gzip.decompress(b64decode(value))
 
 
-class BackupHooks(Generic[S]):
+class BackupHooks[S]:
     """The hooks for `cluster backup` and `cluster restore`."""
 
     def backup_services(self) -> Iterable[BackupService]:

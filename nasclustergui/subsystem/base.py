@@ -7,7 +7,7 @@ from functools import cached_property
 from importlib import import_module
 from importlib.util import find_spec
 from types import ModuleType
-from typing import TYPE_CHECKING, Generic
+from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.drift import Drift
 from nasclustergui.core.errors import InvalidInput
@@ -23,7 +23,7 @@ from nasclustergui.subsystem.binding import overrides
 from nasclustergui.subsystem.desired import DesiredStateHooks
 from nasclustergui.subsystem.health import HealthHooks, ProbeHooks
 from nasclustergui.subsystem.lifecycle import ImpactHooks, LifecycleHooks
-from nasclustergui.subsystem.manager import Cluster, M, S
+from nasclustergui.subsystem.manager import Cluster, Manager
 from nasclustergui.subsystem.nodes import NodeHooks
 from nasclustergui.subsystem.overview import (
     MetricsHooks,
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from nasclustergui.remote.ssh.nodes import SshNodes
 
 
-class PlanHooks(Generic[S]):
+class PlanHooks[S]:
     """Hooks that add warnings and suggestions to any plan, including those of other subsystems."""
 
     def plan_consequence(self, state: S, plan: Plan) -> Consequence | None:
@@ -54,7 +54,7 @@ class PlanHooks(Generic[S]):
         return None
 
 
-class SearchHooks(Generic[S, M]):
+class SearchHooks[S, M: Manager[Any]]:
     """Hooks for the search (Ctrl+K) and for the links between detail pages. They are called in a worker thread."""
 
     def cluster_objects(self, state: S) -> Iterable[ClusterObject]:
@@ -74,7 +74,7 @@ class SearchHooks(Generic[S, M]):
         return ()
 
 
-class Subsystem(
+class Subsystem[S, M: Manager[Any]](
     HealthHooks[S],
     ProbeHooks[S, M],
     ImpactHooks[S, M],
@@ -90,7 +90,6 @@ class Subsystem(
     SearchHooks[S, M],
     MetricsHooks,
     StatusOutputHooks[S],
-    Generic[S, M],
 ):
     """A kind of service that the application manages.
 

@@ -6,14 +6,14 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from enum import Enum, auto
 from functools import cached_property
-from typing import Generic
+from typing import Any
 
 from nasclustergui.core.drift import DriftPlanner
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.resource_paths import resources_overlap
 from nasclustergui.subsystem.binding import overrides
-from nasclustergui.subsystem.manager import Cluster, M, S
+from nasclustergui.subsystem.manager import Cluster, Manager
 
 # Takes the cluster's name. Raises AlreadyInEffect if there is nothing to do, and InvalidInput for an obstacle.
 CorrectionPlanner = Callable[[str], Plan]
@@ -53,7 +53,7 @@ class NodeNeed:
     setup_planner: DriftPlanner | None = field(default=None, compare=False)
 
 
-class DesiredStateHooks(Generic[S, M]):
+class DesiredStateHooks[S, M: Manager[Any]]:
     """The hooks behind Drift, `cluster upgrade` and the closing steps of plans.
 
     Attributes:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Generic
+from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.events import Event, Problem
 from nasclustergui.core.job import Job
@@ -12,14 +12,14 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem.binding import overrides
 from nasclustergui.subsystem.lifecycle import LifecycleSteps
-from nasclustergui.subsystem.manager import Cluster, M, S
+from nasclustergui.subsystem.manager import Cluster, Manager
 
 if TYPE_CHECKING:
     from nasclustergui.core.impact import DataCopies
     from nasclustergui.core.probes import Endpoint, EndpointStatus
 
 
-class HealthHooks(Generic[S]):
+class HealthHooks[S]:
     """Hooks that report problems, events and the availability of nodes."""
 
     def problems(self, state: S, unreachable: Collection[str]) -> tuple[Problem, ...]:
@@ -66,7 +66,7 @@ class HealthHooks(Generic[S]):
         return frozenset()
 
 
-class ProbeHooks(Generic[S, M]):
+class ProbeHooks[S, M: Manager[Any]]:
     """Hooks for the probes, which do what clients do. They run in worker threads. See docs/design/probes.md."""
 
     @cached_property

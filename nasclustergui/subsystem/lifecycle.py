@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from enum import StrEnum
 from functools import cached_property
-from typing import TYPE_CHECKING, Generic, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.events import Problem
@@ -14,7 +14,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystem.binding import overrides
-from nasclustergui.subsystem.manager import Cluster, M, S
+from nasclustergui.subsystem.manager import Cluster, Manager
 
 if TYPE_CHECKING:
     from nasclustergui.machines.service_catalog import ServiceNodes
@@ -65,7 +65,7 @@ def concatenate_steps(parts: list[LifecycleSteps]) -> LifecycleSteps:
     )
 
 
-class LifecycleHooks(Generic[S]):
+class LifecycleHooks[S]:
     """Hooks for adding, draining and removing nodes."""
 
     @cached_property
@@ -103,7 +103,7 @@ class LifecycleHooks(Generic[S]):
         return {}
 
 
-class ImpactHooks(Generic[S, M]):
+class ImpactHooks[S, M: Manager[Any]]:
     """Hooks for failure simulation, the reboot check and rolling maintenance."""
 
     @cached_property

@@ -5,7 +5,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
+from typing import TYPE_CHECKING, Protocol
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import InvalidInput
@@ -33,8 +33,6 @@ if TYPE_CHECKING:
     from nasclustergui.subsystem.backup_coverage import BackupCoverage
     from nasclustergui.subsystem.quotas import VolumeQuotas
     from nasclustergui.subsystem.volume_options import VolumeOptions
-
-S = TypeVar("S")
 
 
 class Cluster(Protocol):
@@ -89,7 +87,7 @@ class Cluster(Protocol):
         """
 
 
-class Manager(BaseDriver, ABC, Generic[S]):
+class Manager[S](BaseDriver, ABC):
     """Reads the state of one service and runs the steps of its plans, in worker threads.
 
     For each step, the executor calls `check_precondition`, `run`, `wait_for_task` and `verify`, in that order.
@@ -180,6 +178,3 @@ class Manager(BaseDriver, ABC, Generic[S]):
 
     def close(self) -> None:
         """Stop background work without waiting for it."""
-
-
-M = TypeVar("M", bound=Manager[Any])

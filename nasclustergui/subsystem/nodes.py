@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from enum import Enum, auto
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Generic, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from nasclustergui.core.events import Action
 from nasclustergui.core.impact import FailureScenario
@@ -13,7 +13,6 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.topology import Edge, TopologyRow
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem.binding import overrides
-from nasclustergui.subsystem.manager import S
 
 if TYPE_CHECKING:
     from nasclustergui.core.port_redirects import PortRedirect
@@ -123,7 +122,7 @@ class NodeAction(NamedTuple):
     group: NodeActionGroup = NodeActionGroup.GENERAL
 
 
-class NodeHooks(Generic[S]):
+class NodeHooks[S]:
     """Hooks that contribute to the Nodes page and the topology diagram."""
 
     def node_components(self, state: S, profile: Profile) -> Iterable[NodeComponent]:

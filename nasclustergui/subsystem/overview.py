@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Generic, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Action
-from nasclustergui.subsystem.manager import S
 
 if TYPE_CHECKING:
     from nasclustergui.console.object_health import ObjectHealth
@@ -81,7 +80,7 @@ class Chart(NamedTuple):
     is_counter: bool = False
 
 
-class OverviewHooks(Generic[S]):
+class OverviewHooks[S]:
     """Hooks for the Overview and Metrics pages, the status bar and the sidebar."""
 
     name: str
@@ -155,7 +154,7 @@ class MetricsHooks:
         return ()
 
 
-class StatusOutputHooks(Generic[S]):
+class StatusOutputHooks[S]:
     """Hooks for the output of the `status` command."""
 
     def partial_read_error(self, state: S) -> NasError | None:

@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import IntEnum, auto
-from typing import Generic, NamedTuple
+from typing import NamedTuple
 
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystem.lifecycle import LifecycleSteps
-from nasclustergui.subsystem.manager import S
 
 
 class PowerStage(IntEnum):
@@ -64,7 +63,7 @@ class PowerOffSteps(NamedTuple):
     after: tuple[Step, ...] = ()
 
 
-class PowerHooks(Generic[S]):
+class PowerHooks[S]:
     """Hooks for shutting down one node, and for shutting down and starting the whole cluster."""
 
     def node_shutdown_steps(self, state: S, node: str) -> LifecycleSteps:

@@ -7,7 +7,7 @@ import threading
 from collections import deque
 from concurrent.futures import Future
 from functools import partial
-from typing import Any, Generic, NamedTuple, Protocol, TypeVar
+from typing import Any, NamedTuple, Protocol
 
 from PySide6.QtCore import QCoreApplication, QObject, Qt, Signal, Slot
 from PySide6.QtWidgets import QCheckBox, QDialog, QLayout, QLineEdit, QWidget
@@ -36,9 +36,6 @@ class PromptView(Protocol):
     def reject(self) -> None: ...
 
     def deleteLater(self) -> None: ...
-
-
-View = TypeVar("View", bound=PromptView)
 
 
 class _PendingPrompt(Future[PromptAnswer | None]):
@@ -71,7 +68,7 @@ class ClusterPrompts:
         self._prompter.cancel_prompts(self)
 
 
-class PromptQueue(QObject, Generic[View]):
+class PromptQueue[View: PromptView](QObject):
     """Queues login prompts and shows them in the GUI thread.
 
     Use it as `StoreOrPromptCredentials(store, prompter.for_cluster(profile))`. A prompt blocks its worker thread until

@@ -21,6 +21,7 @@ from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
+from nasclustergui.ui.widgets.layout import LayoutItem
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     Banner,
@@ -122,7 +123,7 @@ class SettingsDialog(SmallDialog):
         refresh_section = col(refresh_row, _hint(refresh_hint, self.poll_spin), gap=4)
         retention_section = col(retention_row, _hint(retention_hint, self.retention_choice), gap=4)
         notifications = Field(_("Desktop notifications while the window is inactive"), self.notifications_choice)
-        sections = (
+        sections: tuple[LayoutItem, ...] = (
             refresh_section,
             self._language_note,
             self.health_check,

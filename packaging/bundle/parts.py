@@ -8,25 +8,21 @@ import shutil
 import subprocess
 import sys
 import zipfile
-from collections.abc import Sequence
 from pathlib import Path
 
+from bundle import conda
 from bundle.lock import runtime_requirements
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 BUILD = ROOT / "build"
 DIST = ROOT / "dist"
-MIRROR = "http://deb.debian.org/debian"
-PYTHON = "3.13"  # as in python.txt
-
-# The standard library is platform-independent, so it is taken from Debian 13. Both packages are shipped.
-LIBRARY = {
-    "libpython3.13-minimal=3.13.5-2+deb13u5": "a4aa6a9a8c77f87bfe545e1d14ec42c001d189ace90e3aa75deec882b39dee49",
-    "libpython3.13-stdlib=3.13.5-2+deb13u5": "db161322a3481d2c0c3b9a3b9a03c3ab0e2b1718f54b88755fb4a3f939165b84",
-}
-# A matching interpreter and the libraries it needs on older Debian releases. Only used to compile bytecode.
-COMPILER = ("python3.13-minimal", "libc6", "libexpat1", "zlib1g")
+PYTHON = "3.14"  # as in python.txt and library.lock
+# conda-forge writes this prefix into its libraries. OpenSSL then reads /usr/lib/ssl, as Debian's does, and nothing
+# from the directory of the build.
+CONDA_PREFIX = "/usr/lib"
+# Python and the libraries that its builds for Windows and macOS include, by their names in conda-forge.
+PYTHON_COMPONENTS = ("python", "bzip2", "libexpat", "libffi", "liblzma", "libmpdec", "libzlib", "openssl", "zstd")
 NOT_SHIPPED = (
     "test",
     "tkinter",
@@ -37,7 +33,7 @@ NOT_SHIPPED = (
     "lib-dynload",
     "turtle.py",
     "venv",
-    "sitecustomize.py",
+    "site-packages",
 )
 
 
@@ -73,6 +69,20 @@ def tool_dir(pins: Path) -> Path:
     return folder / "bin"
 
 
+def conda_environment(pins: Path) -> Path:
+    """Install hash-pinned packages from conda-forge into a cached environment, and return its directory."""
+    folder = BUILD / "conda" / hashlib.sha256(pins.read_bytes()).hexdigest()[:12]
+    environment = folder / "environment"
+    if not (folder / "complete").exists():
+        if not shutil.which("micromamba"):
+            sys.exit("Install micromamba (https://mamba.readthedocs.io). It gets Python from conda-forge.")
+        downloads = {"CONDA_PKGS_DIRS": str(empty_dir(folder) / "packages")}  # kept, since they hold the licences
+        options = ("--yes", "--no-pyc", "--relocate-prefix", CONDA_PREFIX, "--prefix", environment, "--file", pins)
+        run("micromamba", "create", *options, env=os.environ | downloads)
+        (folder / "complete").touch()
+    return environment
+
+
 def install(requirements: Path, target: Path, platform: str) -> None:
     """Install packages for another platform. Requirements without a hash are rejected."""
     uv = tool_dir(HERE / "tools.txt") / "uv"
@@ -99,50 +109,27 @@ def build_wheel(folder: Path) -> Path:
 
 def python_files(platform: str) -> Path:
     """Return the directory with CPython's shared libraries for a platform."""
-    folder = BUILD / "python" / platform
+    folder = BUILD / "python" / PYTHON / platform
     if not (folder / "deploy_libs").exists():
         install(HERE / "python.txt", empty_dir(folder), platform)
     return folder / "deploy_libs"
 
 
+def library_environment() -> Path:
+    """Return a Python for Linux in the version of `python_files`, which lack the standard library."""
+    return conda_environment(HERE / "library.lock")
+
+
 def standard_library() -> Path:
-    """Return the directory with CPython's standard library, which is unpacked with a matching interpreter."""
-    root = BUILD / "python" / "library"
-    if not (root / "complete").exists():
-        debs = _debian(empty_dir(BUILD / "python" / "debian"), *LIBRARY, *COMPILER)
-        for package, digest in LIBRARY.items():
-            name = package.partition("=")[0]
-            (deb,) = (file for file in debs if file.name.startswith(f"{name}_"))
-            if hashlib.sha256(deb.read_bytes()).hexdigest() != digest:
-                sys.exit(f"{deb.name} does not match its pinned checksum.")
-        empty_dir(root)
-        for deb in debs:
-            run("dpkg-deb", "-x", deb, root)
-        (root / "complete").touch()
-    return root / "usr" / "lib" / f"python{PYTHON}"
+    """Return the directory with CPython's standard library, which is the same on all platforms."""
+    return library_environment() / "lib" / f"python{PYTHON}"
 
 
-def library_license() -> Path:
-    """Return the file with the licences of CPython and its bundled components."""
-    return standard_library().parents[1] / "share" / "doc" / f"libpython{PYTHON}-minimal" / "copyright"
-
-
-def _debian(folder: Path, *packages: str) -> Sequence[Path]:
-    """Download Debian 13 packages, whichever release the host runs. apt verifies their signatures."""
-    for part in ("lists/partial", "cache/archives/partial", "sources"):
-        (folder / part).mkdir(parents=True)
-    (folder / "status").touch()
-    (folder / "sources" / "debian.sources").write_text(
-        f"Types: deb\nURIs: {MIRROR}\nSuites: trixie\nComponents: main\nArchitectures: amd64\n"
-        "Signed-By: /usr/share/keyrings/debian-archive-keyring.gpg\n"
-    )
-    paths = {"Etc::sourcelist": "/dev/null", "Etc::sourceparts": folder / "sources", "State::lists": folder / "lists"}
-    paths |= {"Cache": folder / "cache", "State::status": folder / "status"}
-    apt = ["apt-get", "-qq", "-o", "APT::Sandbox::User=root", "-o", "APT::Architecture=amd64"]
-    apt += [argument for name, path in paths.items() for argument in ("-o", f"Dir::{name}={path}")]
-    run(*apt, "update")
-    run(*apt, "download", *packages, cwd=folder)
-    return sorted(folder.glob("*.deb"))
+def write_python_licences(target: Path) -> None:
+    """Write the licences of CPython and its bundled components into one file."""
+    packages = {package.name: package for package in conda.installed_packages(library_environment())}
+    sections = (f"{name}\n{'=' * 60}\n{packages[name].licence_text}\n" for name in PYTHON_COMPONENTS)
+    target.write_text("\n".join(sections), "utf-8")
 
 
 def compile_modules(folder: Path, *, legacy_layout: bool = False) -> None:
@@ -150,21 +137,15 @@ def compile_modules(folder: Path, *, legacy_layout: bool = False) -> None:
 
     With `legacy_layout`, each .pyc file is placed next to its source, as imports from a ZIP archive require.
     """
-    home = standard_library().parents[2]
-    libraries = home / "usr" / "lib" / "x86_64-linux-gnu"
-    interpreter = (libraries / "ld-linux-x86-64.so.2", "--library-path", libraries, home / f"usr/bin/python{PYTHON}")
     flags = ("-q", "--invalidation-mode", "unchecked-hash", "-s", folder, *(("-b",) if legacy_layout else ()))
-    environment = {"PATH": os.environ["PATH"], "PYTHONHOME": str(home / "usr"), "LC_ALL": "C.UTF-8"}
-    run(*interpreter, "-m", "compileall", *flags, folder, env=environment)
+    run(library_environment() / "bin" / "python", "-I", "-m", "compileall", *flags, folder)
 
 
-def library_archive(archive: Path, additions: Path | None = None) -> None:
-    """Pack the compiled standard library into a ZIP archive that Python can import from, with `additions`."""
+def library_archive(archive: Path) -> None:
+    """Pack the compiled standard library into a ZIP archive that Python can import from."""
     work = empty_dir(BUILD / "python" / "archive")
     skip = shutil.ignore_patterns(*NOT_SHIPPED, "__pycache__", "_sysconfigdata*", "config-*", "*.txt")
     shutil.copytree(standard_library(), work, ignore=skip, dirs_exist_ok=True)
-    if additions is not None:
-        shutil.copytree(additions, work, ignore=skip, dirs_exist_ok=True)
     compile_modules(work, legacy_layout=True)
     with zipfile.ZipFile(archive, "w", zipfile.ZIP_DEFLATED) as zip_file:
         for module in sorted(work.rglob("*.pyc")):

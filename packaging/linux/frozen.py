@@ -10,7 +10,6 @@ from bundle.parts import ROOT, run
 
 HERE = Path(__file__).resolve().parent
 BUILD = parts.BUILD / "linux"
-PYTHON = "/usr/bin/python3"  # Debian's build, so the origin and licence of its libraries are known
 
 
 def build_environment() -> Path:
@@ -19,12 +18,14 @@ def build_environment() -> Path:
         (ROOT / "requirements.lock").read_text("utf-8"), (ROOT / "pyproject.toml").read_text("utf-8")
     )
     lock += (HERE / "tools.lock").read_text("utf-8")
+    base = parts.conda_environment(HERE / "python.lock")
+    lock += f"# {base}\n"
     folder = BUILD / "environment"
     installed_pins = BUILD / "environment" / "requirements.txt"
     if not installed_pins.exists() or installed_pins.read_text("utf-8") != lock:
         shutil.rmtree(folder, ignore_errors=True)
         BUILD.mkdir(parents=True, exist_ok=True)
-        run(os.environ.get("PYTHON", PYTHON), "-m", "venv", folder)
+        run(base / "bin" / "python", "-m", "venv", folder)
         pins = BUILD / "requirements.txt"
         pins.write_text(lock, "utf-8")
         flags = ("-q", "--disable-pip-version-check", "--no-compile", "--require-hashes", "--only-binary", ":all:")
@@ -45,6 +46,9 @@ def freeze() -> Path:
         HERE / "nasclustergui.spec",
         env=source_environment(),
     )
+    libraries = BUILD / "nasclustergui" / "_internal"
+    # conda-forge leaves the debug information in, which is most of these files.
+    run("strip", "--strip-debug", *libraries.glob("libpython*"), *libraries.glob("python*/lib-dynload/*.so"))
     return BUILD / "nasclustergui"
 
 
@@ -55,5 +59,5 @@ def write_texts(folder: Path, date: str, program: Path) -> None:
 
 
 def source_environment() -> dict[str, str]:
-    """Return environment variables that let Python import the application from the checkout."""
-    return {**os.environ, "PYTHONPATH": str(ROOT)}
+    """Return environment variables that let Python import the application and `bundle` from the checkout."""
+    return {**os.environ, "PYTHONPATH": os.pathsep.join((str(ROOT), str(HERE.parent)))}

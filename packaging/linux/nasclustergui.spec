@@ -1,6 +1,7 @@
 # The PyInstaller specification: bundles the application, Python and all libraries in one directory.
 import gc
 import re
+import sys
 import tomllib
 from importlib.metadata import distributions
 from pathlib import Path
@@ -13,14 +14,14 @@ gc.set_threshold(100_000)  # the module graph only grows, so garbage collection 
 # Bundle only the system libraries that a desktop may lack or have in another version. Copies of the graphics, font
 # and C++ runtime libraries would conflict with the host's.
 BUNDLED = ("libpython3", "libssl.", "libcrypto.", "libffi.", "libbz2.", "liblzma.", "libsqlite3.")
-BUNDLED += ("libxcb-", "libxkbcommon-x11.")
+BUNDLED += ("libexpat.", "libmpdec.", "libxcb-", "libxkbcommon-x11.")
 # Qt plugins for embedded systems and GTK, which would pull in further libraries.
 UNUSED = ("/egldeviceintegrations/", "/generic/", "/networkinformation/", "/tls/", "/libQt6Network", "/libQt6EglF")
 UNUSED += ("/libqgtk3", "/libqeglfs", "/libqlinuxfb", "/libqminimalegl", "/libqvnc", "/libqvkkhrdisplay")
 
 
 def is_needed(name, source, _kind):
-    if source.startswith(("/lib/", "/usr/lib/")) and "lib-dynload" not in source:
+    if source.startswith(("/lib/", "/usr/lib/", sys.base_prefix)) and "lib-dynload" not in source:
         return Path(name).name.startswith(BUNDLED)
     if "/translations/" in name:
         return "/qtbase_" in name  # for Qt's standard dialogs

@@ -11,6 +11,8 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+from bundle import conda
+
 from nasclustergui import __version__
 from nasclustergui.cli.arguments import build_parser
 from nasclustergui.core.i18n import set_language
@@ -49,7 +51,16 @@ def escape_roff(text: str) -> str:
     return re.sub(r"^([.'])", r"\\&\1", text.replace("\\", "\\e").replace("-", "\\-"))
 
 
-def from_debian(libraries: list[str]) -> Iterator[LicensedComponent]:
+def from_conda_and_debian(libraries: set[str]) -> Iterator[LicensedComponent]:
+    """Yield the packages that the libraries were copied from: those of Python's environment, and then Debian's."""
+    for package in conda.installed_packages(Path(sys.base_prefix)):
+        if included := {name for name in libraries if f"lib/{name}" in package.files}:
+            libraries = libraries - included
+            yield LicensedComponent(package.name, package.version, package.licence, package.licence_text)
+    yield from from_debian(libraries)
+
+
+def from_debian(libraries: set[str]) -> Iterator[LicensedComponent]:
     """Yield the Debian packages that the libraries were copied from."""
     owners = subprocess.run(["dpkg", "-S", *(f"*/{name}" for name in libraries)], capture_output=True, text=True).stdout
     for package in sorted({line.partition(":")[0] for line in owners.splitlines()}):
@@ -61,7 +72,7 @@ def from_debian(libraries: list[str]) -> Iterator[LicensedComponent]:
 def main(folder: str, date: str, *libraries: str) -> None:
     set_language("en")
     application, *others = read_licensed_components()
-    others += from_debian(list(libraries))
+    others += from_conda_and_debian(set(libraries))
     names = "\n".join(
         f"  {component.name} {component.version}: {component.licence}".replace(" :", ":") for component in others
     )

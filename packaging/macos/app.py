@@ -35,7 +35,7 @@ def build(name: str) -> Path:
     _trim(packages)
     parts.compile_modules(packages)
     archive = home / "lib" / f"python{parts.PYTHON.replace('.', '')}.zip"
-    parts.library_archive(archive, additions=HERE / "library")
+    parts.library_archive(archive)
     _install_python(app, packages, f"{arch}-apple-darwin")
     _strip_architectures(app, processor)
     _build_launcher(app, f"{arch}-macos.{MIN_MACOS}")
@@ -95,7 +95,7 @@ def _install_python(app: Path, packages: Path, platform: str) -> None:
         library.replace(ORIGINAL_INSTALL_NAME, BUNDLED_INSTALL_NAME.ljust(len(ORIGINAL_INSTALL_NAME), b"\0"))
     )
     shutil.copy(parts.ROOT / "LICENSE", app / "Resources" / "LICENSE.txt")
-    shutil.copy(parts.library_license(), app / "Resources" / "python" / "LICENSE.txt")
+    parts.write_python_licences(app / "Resources" / "python" / "LICENSE.txt")
 
 
 def _strip_architectures(app: Path, processor: int) -> None:

@@ -10,9 +10,9 @@ from windows import pe
 # System libraries of Windows 10 version 1809, which is Qt's minimum.
 _DLLS = """
 advapi32 authz bcrypt bcryptprimitives comctl32 comdlg32 crypt32 d2d1 d3d11 d3d12 d3d9 d3dcompiler_47 dbghelp dnsapi
-dwmapi dwrite dxgi gdi32 icuuc imm32 iphlpapi kernel32 mpr msvcrt ncrypt netapi32 ntdll ole32 oleaut32 pdh powrprof
-propsys psapi rpcrt4 secur32 setupapi shell32 shlwapi ucrtbase uiautomationcore user32 userenv uxtheme version winhttp
-winmm ws2_32 wtsapi32
+dwmapi dwrite dxgi gdi32 icuuc imm32 iphlpapi kernel32 mpr mscms msvcrt ncrypt netapi32 ntdll ole32 oleaut32 pdh
+powrprof propsys psapi rpcrt4 secur32 setupapi shell32 shlwapi ucrtbase uiautomationcore user32 userenv uxtheme version
+winhttp winmm ws2_32 wtsapi32
 """
 WINDOWS = frozenset(f"{name}.dll" for name in _DLLS.split()) | {"winspool.drv"}
 API_SETS = ("api-ms-win-", "ext-ms-win-")

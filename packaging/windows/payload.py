@@ -36,7 +36,7 @@ def build() -> Path:
     _build_stable_abi_dll(root)
     _build_launchers(root)
     shutil.copy(parts.ROOT / "LICENSE", root / "LICENSE.txt")
-    shutil.copy(parts.library_license(), library / "python-license.txt")
+    parts.write_python_licences(library / "python-license.txt")
     check_libraries(root)
     return root
 

@@ -75,7 +75,7 @@ def checkout_of(commit: str) -> Iterator[Path | None]:
     command = ("git", "archive", commit, "nasclustergui", "resources")
     try:
         archive = subprocess.run(command, cwd=ROOT, capture_output=True, check=True).stdout
-    except (subprocess.CalledProcessError, FileNotFoundError):  # a shallow clone, a source archive, or no git
+    except subprocess.CalledProcessError, FileNotFoundError:  # a shallow clone, a source archive, or no git
         archive = b""
     if not archive:
         yield None

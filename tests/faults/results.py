@@ -100,7 +100,7 @@ class Score:
     results: Sequence[Result]
 
     @classmethod
-    def of(cls, results: Iterable[Result], mode: str) -> "Score":
+    def of(cls, results: Iterable[Result], mode: str) -> Score:
         return cls(mode, [result for result in results if mode in result.answers])
 
     def count(self, miss: Miss) -> int:

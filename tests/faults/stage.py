@@ -29,7 +29,7 @@ NO_ANSWER = "no answer"
 
 
 @contextmanager
-def running_stage(scene_type: type[Scene], modes: Sequence[Mode], lab_name: str) -> Iterator["Stage"]:
+def running_stage(scene_type: type[Scene], modes: Sequence[Mode], lab_name: str) -> Iterator[Stage]:
     """Build the scene in a new lab, with the application's data inside the lab's directory."""
     with Lab.up(name=lab_name, shell="/bin/sh", **scene_type.lab_options) as lab:
         home = lab.paths.root / "home"

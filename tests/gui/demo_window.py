@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TypeVar
 
 from PySide6.QtCore import QPoint, Qt
 from PySide6.QtGui import QKeySequence
@@ -23,7 +22,6 @@ from nasclustergui.window.workspace import Workspace
 from tests.gui.walk import visible_widgets
 
 TIMEOUT_MS = 120_000
-W = TypeVar("W", bound=QWidget)
 
 
 class DrivenWindow:
@@ -97,7 +95,7 @@ class DrivenWindow:
         self.wait(matching)
         self.click(matching()[0])
 
-    def shown(self, kind: type[W]) -> W:
+    def shown[W: QWidget](self, kind: type[W]) -> W:
         """Wait until a widget or dialog of this type is visible, and return it."""
 
         def candidates() -> list[W]:

@@ -14,8 +14,8 @@ NONE = Qt.KeyboardModifier.NoModifier
 
 def drag_over(widget: QWidget, data: QMimeData, at: QPoint) -> bool:
     """Send enter and move events, and return whether the widget accepts the drag there."""
-    QCoreApplication.sendEvent(widget, QDragEnterEvent(at, MOVE, data, LEFT, NONE))
-    move = QDragMoveEvent(at, MOVE, data, LEFT, NONE)
+    QCoreApplication.sendEvent(widget, QDragEnterEvent(QPointF(at), MOVE, data, LEFT, NONE))
+    move = QDragMoveEvent(QPointF(at), MOVE, data, LEFT, NONE)
     QCoreApplication.sendEvent(widget, move)
     return move.isAccepted()
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from typing import TypeVar
 
 from PySide6.QtCore import Qt
 from PySide6.QtWidgets import QAbstractButton, QApplication, QDialog, QMenu, QTabBar, QWidget
@@ -18,7 +17,6 @@ from nasclustergui.window.main_window import MainWindow
 
 DATA = re.compile(r"\S*\d\S*")  # words that name one of many similar things, such as node1 or 10.0.0.1
 MAX_ROWS = 12  # rows tried per table
-W = TypeVar("W", bound=QWidget)
 _DIRECT = Qt.FindChildOption.FindDirectChildrenOnly
 
 
@@ -184,7 +182,7 @@ def _opens_more(button: QAbstractButton) -> bool:
     return button.isCheckable() or "…" in button.text() or getattr(button, "menu", bool)() is not None
 
 
-def visible_widgets(window: QWidget, kind: type[W]) -> Iterator[W]:
+def visible_widgets[W: QWidget](window: QWidget, kind: type[W]) -> Iterator[W]:
     """Yield the visible widgets of a type, including the window itself. Deleted windows yield nothing."""
     left = [window]
     while left:

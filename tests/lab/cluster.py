@@ -56,14 +56,14 @@ class Lab:
         self._program = Program(spec.paths)
 
     @classmethod
-    def open(cls, name: str | None = None) -> "Lab":
+    def open(cls, name: str | None = None) -> Lab:
         """Return the running lab with this name."""
         spec = Spec.load(name or default_name())
         _check_root()
         return cls(spec)
 
     @classmethod
-    def up(cls, nodes: int = 4, name: str | None = None, **options: Any) -> "Lab":
+    def up(cls, nodes: int = 4, name: str | None = None, **options: Any) -> Lab:
         """Start a lab and wait until its services are ready. `options` are further fields of `Spec`."""
         lab = cls(Spec(name or default_name(), nodes, **options))
         _check_root()
@@ -129,7 +129,7 @@ class Lab:
         """Tear down the lab."""
         take_down(self.name)
 
-    def __enter__(self) -> "Lab":
+    def __enter__(self) -> Lab:
         return self
 
     def __exit__(self, kind: type[BaseException] | None, e: BaseException | None, trace: TracebackType | None) -> None:

@@ -62,7 +62,7 @@ def _outage_check(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatc
 
 
 @pytest.fixture(scope="module")
-def cluster(request: pytest.FixtureRequest) -> "Iterator[Lab]":
+def cluster(request: pytest.FixtureRequest) -> Iterator[Lab]:
     """A lab for all tests of the module, configured by its LAB constant (the arguments of `Lab.up`)."""
     require_lab()
     if request.module.LAB.get("k3s"):
@@ -77,7 +77,7 @@ def cluster(request: pytest.FixtureRequest) -> "Iterator[Lab]":
 
 
 @pytest.fixture(scope="module")
-def one_window(cluster: "Lab") -> "Iterator[SharedWindow]":
+def one_window(cluster: Lab) -> Iterator[SharedWindow]:
     """Keeps the module's window open between tests."""
     window = SharedWindow()
     yield window
@@ -85,13 +85,13 @@ def one_window(cluster: "Lab") -> "Iterator[SharedWindow]":
 
 
 @pytest.fixture
-def lend(one_window: "SharedWindow", request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> "Lend":
+def lend(one_window: SharedWindow, request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Lend:
     """Lends the shared window to one test: `with lend(lambda: App.on(…)) as window`."""
     return partial(one_window.lent, request, monkeypatch)
 
 
 @pytest.fixture
-def app(request: pytest.FixtureRequest, cluster: "Lab", lend: "Lend") -> "Iterator[App]":
+def app(request: pytest.FixtureRequest, cluster: Lab, lend: Lend) -> Iterator[App]:
     """A window connected to the lab: shared if the module sets ONE_WINDOW, otherwise new for each test."""
     opened = partial(App.on, cluster)
     with lend(opened) if getattr(request.module, "ONE_WINDOW", False) else opened() as window:
@@ -99,7 +99,7 @@ def app(request: pytest.FixtureRequest, cluster: "Lab", lend: "Lend") -> "Iterat
 
 
 @pytest.fixture
-def session(cluster: "Lab") -> "Iterator[Session]":
+def session(cluster: Lab) -> Iterator[Session]:
     """A session without a window, on the lab's workstation."""
     with on_hub(cluster.name):
         opened = Session(profiles.load_profile(cluster.profile_path))

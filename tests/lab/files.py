@@ -19,7 +19,7 @@ class Mount:
         self._volume = volume
         self._n = n
 
-    def __enter__(self) -> "Mount":
+    def __enter__(self) -> Mount:
         self._lab.exec(self._n, "mkdir", "-p", POINT)
         self._lab.exec(self._n, "mount", "-t", "glusterfs", f"localhost:/{self._volume}", POINT)
         return self

@@ -3,7 +3,6 @@
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 from PySide6.QtTest import QTest
 from PySide6.QtWidgets import QApplication, QDialog, QLineEdit, QWidget
@@ -18,8 +17,6 @@ from nasclustergui.window.main_window import MainWindow
 from tests.lab.app import WAIT_TIMEOUT, save_when_settled, wait_for
 from tests.lab.monitored_app import visible_texts
 from tests.support.clicks import click_widget
-
-D = TypeVar("D", bound=QDialog)
 
 
 class FullWindow:
@@ -71,7 +68,7 @@ class FullWindow:
     def open_dialogs(self) -> list[QDialog]:
         return [dialog for dialog in self.frame.findChildren(QDialog) if dialog.isVisible()]
 
-    def dialog(self, kind: type[D], seconds: float = WAIT_TIMEOUT) -> D:
+    def dialog[D: QDialog](self, kind: type[D], seconds: float = WAIT_TIMEOUT) -> D:
         """Wait for a dialog of this type to be open, and return it."""
 
         def found() -> list[D]:

@@ -39,7 +39,7 @@ def _try_lock(paths: LabPaths, held: list[int]) -> bool:
         if os.path.samestat(os.fstat(handle), paths.lock.stat()):
             held.append(handle)
             return True
-    except (BlockingIOError, FileNotFoundError):
+    except BlockingIOError, FileNotFoundError:
         pass
     os.close(handle)
     return False

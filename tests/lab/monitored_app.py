@@ -5,7 +5,6 @@ import threading
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 from PySide6.QtCore import QTimer
 from PySide6.QtWidgets import QWidget
@@ -19,8 +18,6 @@ from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.tree import Tree
 from tests.lab.app import App, pause
 from tests.lab.cluster import Lab
-
-T = TypeVar("T")
 
 TICK_MS = 50
 MAX_FREEZE = 15.0  # seconds; a window blocked on a node freezes for longer, while a busy machine alone causes up to 9
@@ -99,7 +96,7 @@ class MonitoredApp(App):
 
     # ---- Faults
 
-    def run_in_background(self, do: Callable[[], T]) -> T:
+    def run_in_background[T](self, do: Callable[[], T]) -> T:
         """Run an action on the lab in a thread while the event loop keeps running."""
         answers: list[T] = []
         errors: list[BaseException] = []

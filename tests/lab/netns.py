@@ -1,6 +1,5 @@
-"""Enter a network namespace. Python 3.11 has no ``os.setns`` yet."""
+"""Enter a network namespace."""
 
-import ctypes
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -8,17 +7,12 @@ from pathlib import Path
 
 from tests.lab.paths import LabError, LabPaths, default_name
 
-CLONE_NEWNET = 0x40000000
-
 
 def setns(namespace: Path) -> None:
     """Move only the calling thread into the network namespace with this file."""
-    libc = ctypes.CDLL(None, use_errno=True)
     handle = os.open(namespace, os.O_RDONLY | os.O_CLOEXEC)
     try:
-        if libc.setns(handle, CLONE_NEWNET):
-            number = ctypes.get_errno()
-            raise OSError(number, os.strerror(number), str(namespace))
+        os.setns(handle, os.CLONE_NEWNET)
     finally:
         os.close(handle)
 

@@ -9,9 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from ctypes import byref, c_char_p, c_uint64, c_void_p
 from ctypes.util import find_library
-from typing import TypeVar
 
-T = TypeVar("T")
 NFS4_F_TLOCK = 1
 TIMEOUT_MS = 60_000
 MAX_FILE_BYTES = 1 << 20
@@ -113,7 +111,7 @@ class NfsClient:
         return status
 
 
-def after_grace(request: Callable[[], T]) -> T:
+def after_grace[T](request: Callable[[], T]) -> T:
     """Repeat a request while the server is in its grace period, as a kernel's client would."""
     deadline = time.monotonic() + 180
     while True:

@@ -143,7 +143,7 @@ class LabPaths:
         """The environment entry that every process of the lab carries."""
         return f"{MARK_VARIABLE}={self.name}"
 
-    def node(self, n: int) -> "NodePaths":
+    def node(self, n: int) -> NodePaths:
         return NodePaths(self.root / f"n{n}")
 
 

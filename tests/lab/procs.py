@@ -18,7 +18,7 @@ class Process:
     start: int
 
     @classmethod
-    def of(cls, pid: int) -> "Process | None":
+    def of(cls, pid: int) -> Process | None:
         """Return the process that currently has this PID, or None if it has exited or is a zombie."""
         fields = _stat(pid)
         if fields is None or fields[0] in ("Z", "X"):
@@ -41,7 +41,7 @@ class Process:
             except ProcessLookupError:
                 return
 
-    def children(self) -> list["Process"]:
+    def children(self) -> list[Process]:
         try:
             pids = (PROC / f"{self.pid}/task/{self.pid}/children").read_text().split()
         except OSError:
@@ -53,7 +53,7 @@ def _stat(pid: int) -> list[str] | None:
     try:
         # The program name is in parentheses and can contain anything, including parentheses and spaces.
         return (PROC / f"{pid}/stat").read_text(errors="replace").rsplit(")", 1)[1].split()
-    except (OSError, IndexError):
+    except OSError, IndexError:
         return None
 
 

@@ -28,7 +28,7 @@ class SecondWindow:
         settings = {**os.environ, "LOGNAME": user}
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=settings)
 
-    def __enter__(self) -> "SecondWindow":
+    def __enter__(self) -> SecondWindow:
         return self
 
     def __exit__(self, *_error: object) -> None:

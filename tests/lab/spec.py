@@ -247,7 +247,7 @@ class Spec:
         self.paths.spec.write_text(json.dumps(dataclasses.asdict(self), indent=1) + "\n")
 
     @classmethod
-    def load(cls, name: str) -> "Spec":
+    def load(cls, name: str) -> Spec:
         path = LabPaths(name).spec
         try:
             return cls(**json.loads(path.read_text()))

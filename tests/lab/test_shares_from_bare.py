@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from contextlib import closing
 from pathlib import Path
-from typing import TypeVar
 
 import pytest
 
@@ -37,7 +36,6 @@ from tests.lab.test_setup_services import ONLY_SSH
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "bare": True, "blank_disks": 1, "authorized_key": False}
-Form = TypeVar("Form", bound=FormDialog)
 
 
 def create_cluster(window: FullWindow, output: Path, scratch: Path) -> None:
@@ -63,7 +61,7 @@ def create_cluster(window: FullWindow, output: Path, scratch: Path) -> None:
     wait_until_healthy(window)
 
 
-def open_form(window: FullWindow, action: str, kind: type[Form]) -> Form:
+def open_form[Form: FormDialog](window: FullWindow, action: str, kind: type[Form]) -> Form:
     window.frame.action_requested.emit(action)
     return window.dialog(kind)
 

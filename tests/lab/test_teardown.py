@@ -44,7 +44,7 @@ def traces(name: str) -> str:
     return "\n".join(line for line in found if str(os.getpid()) + " " not in line and "pytest" not in line)
 
 
-def start(name: str) -> "subprocess.Popen[bytes]":
+def start(name: str) -> subprocess.Popen[bytes]:
     command = [sys.executable, "-m", "tests.lab", "up", "--name", name, *SMALL]
     return subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 

@@ -4,7 +4,6 @@ import json
 import sys
 from collections.abc import Iterator
 from pathlib import Path
-from typing import TypeVar
 
 import pytest
 
@@ -24,7 +23,6 @@ from tests.lab.shared_window import Lend
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=4, disks=2, disk_mb=300, etcd=False, peer=False)
 
-S = TypeVar("S", bound=GlusterSection)
 CLI = "gluster --mode=script"
 
 
@@ -45,7 +43,7 @@ class ExternalMount(Mount):
         super().__init__(lab, volume, 4)
         self._source = f"node1:/{volume}"
 
-    def __enter__(self) -> "ExternalMount":
+    def __enter__(self) -> ExternalMount:
         self._lab.sh(4, f"mkdir -p {POINT} && mount -t glusterfs {self._source} {POINT}")
         return self
 
@@ -75,7 +73,7 @@ def cli(cluster: Lab, profile: Path, *words: str) -> tuple[int, str, str]:
     return done.returncode, done.stdout, done.stderr
 
 
-def open_section(app: App, kind: type[S], section: str) -> S:
+def open_section[S: GlusterSection](app: App, kind: type[S], section: str) -> S:
     app.page("gluster")
     app.wait(lambda: app.volume("data") is not None, "volume name")
     assert app.workspace.services["gluster"].run_action(f"gluster.{section}:data")

@@ -69,7 +69,7 @@ def wait_for_keys(cluster: Lab, prefix: str, count: int) -> bool:
 
 
 @contextmanager
-def etcdctl(cluster: Lab, *words: str) -> Iterator["subprocess.Popen[str]"]:
+def etcdctl(cluster: Lab, *words: str) -> Iterator[subprocess.Popen[str]]:
     """Run a long-lived etcdctl as nasadmin, and stop it with SIGINT afterwards."""
     pki = cluster.paths.pki
     login = (f"--cacert={pki / 'ca.crt'}", f"--cert={pki / 'nasadmin.crt'}", f"--key={pki / 'nasadmin.key'}")
@@ -83,7 +83,7 @@ def etcdctl(cluster: Lab, *words: str) -> Iterator["subprocess.Popen[str]"]:
             process.send_signal(signal.SIGINT)
 
 
-def read_line(process: "subprocess.Popen[str]") -> str:
+def read_line(process: subprocess.Popen[str]) -> str:
     assert process.stdout is not None
     return process.stdout.readline().strip()
 

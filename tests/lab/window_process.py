@@ -26,7 +26,7 @@ class WindowProcess:
         command = (sys.executable, "-m", "tests.lab.window_process", str(profile))
         self._process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
-    def __enter__(self) -> "WindowProcess":
+    def __enter__(self) -> WindowProcess:
         return self
 
     def __exit__(self, *_error: object) -> None:

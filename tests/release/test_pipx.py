@@ -39,7 +39,6 @@ DEMO_COMMANDS = ("status", "gluster volume list", "etcd member list")
 LIBRARY_TESTS = (
     "tests/unit/local/test_server_certificate.py",
     "tests/unit/local/test_system_trust.py",
-    "tests/unit/project/test_qt_binding.py",
     "tests/unit/remote/docker/test_client.py",
     "tests/unit/remote/ssh/test_login.py::TestKeys",
     "tests/unit/remote/ssh/test_round_trip.py",

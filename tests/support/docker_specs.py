@@ -4,11 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from random import Random
-from typing import TypeVar
 
 from nasclustergui.subsystems.docker.model import ServiceSpec
 
-T = TypeVar("T")
 Values = str | int | tuple[str, ...]
 
 ENV = ("A=1", "A=2", "B=a b", 'DB_PASSWORD=it\'s\n$HOME `x` "y"', "DB_PASSWORD=other", "EMPTY=", "URL=http://x/?a=b,c")
@@ -90,7 +88,7 @@ def with_flags(of: ServiceSpec, **flags: Values) -> ServiceSpec:
 def random_spec(rng: Random, name: str, image: str = "shop/web:1") -> ServiceSpec:
     """Return a random spec that Docker 20.10 accepts. The same seed gives the same spec."""
 
-    def subset(items: Sequence[T], key: Callable[[T], object] = lambda item: item) -> tuple[T, ...]:
+    def subset[T](items: Sequence[T], key: Callable[[T], object] = lambda item: item) -> tuple[T, ...]:
         """Return a random subset with distinct keys."""
         chosen = {key(item): item for item in rng.sample(items, rng.randrange(len(items) + 1)) if rng.random() < 0.6}
         return tuple(chosen.values())

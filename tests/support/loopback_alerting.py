@@ -14,9 +14,8 @@ from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import takewhile
 from socketserver import StreamRequestHandler, ThreadingTCPServer
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
-T = TypeVar("T")
 _PATIENCE = 60.0
 
 
@@ -37,7 +36,7 @@ def read_mail(data: bytes) -> Message:
     return message(str(mail["Subject"]), part.get_content())
 
 
-def eventually(read: Callable[[], T]) -> T:
+def eventually[T](read: Callable[[], T]) -> T:
     """Return the first result that is true. A server may still be starting."""
     deadline = time.monotonic() + _PATIENCE
     while time.monotonic() < deadline:

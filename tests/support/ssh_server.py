@@ -209,7 +209,7 @@ class _ServerInterface(paramiko.ServerInterface):
             if status is not None:
                 channel.send_exit_status(status)
             channel.close()
-        except (OSError, EOFError, paramiko.SSHException):
+        except OSError, EOFError, paramiko.SSHException:
             pass
         finally:
             with self.sshd.lock:
@@ -313,7 +313,7 @@ def _copy(source: object, channel: paramiko.Channel) -> None:
     try:
         while data := source.read(65536):  # type: ignore[attr-defined]
             channel.sendall(data)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         pass
 
 

@@ -120,7 +120,7 @@ class History:
         try:
             data = json.loads(self._path(key).read_text("utf-8"))
             return PartRun(Outcome(data["outcome"]), data["revision"], data["seconds"], data["ended_at"])
-        except (FileNotFoundError, ValueError, KeyError, TypeError):
+        except FileNotFoundError, ValueError, KeyError, TypeError:
             return PartRun()
 
     def _path(self, key: str) -> Path:

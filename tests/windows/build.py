@@ -55,7 +55,9 @@ def build_test_python(installation: Path) -> Path:
     folder = parts.BUILD / "windows" / f"python-{hashlib.sha256(pins).hexdigest()[:12]}"
     if not (folder / "python.exe").exists():
         parts.empty_dir(folder)
-        shutil.copytree(parts.standard_library(), folder / "Lib", ignore=shutil.ignore_patterns("sitecustomize.py"))
+        shutil.copytree(
+            parts.standard_library(), folder / "Lib", ignore=shutil.ignore_patterns("site-packages", "lib-dynload")
+        )
         shutil.copytree(installation / "library", folder / "DLLs", ignore=shutil.ignore_patterns("site-*", "*.zip"))
         for library in installation.glob("*.dll"):
             shutil.copy(library, folder)

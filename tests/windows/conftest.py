@@ -20,7 +20,7 @@ INSTALLERS_VARIABLE = "NAS_WINDOWS_INSTALLERS"
 
 
 @pytest.fixture(scope="session")
-def fresh_machine(tmp_path_factory: pytest.TempPathFactory) -> "Iterator[WineMachine]":
+def fresh_machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[WineMachine]:
     """The machine of which each test gets a copy."""
     require_lab()
     require_commands(TOOLS)
@@ -31,14 +31,14 @@ def fresh_machine(tmp_path_factory: pytest.TempPathFactory) -> "Iterator[WineMac
 
 
 @pytest.fixture(scope="session")
-def installers(fresh_machine: "WineMachine") -> "Installers":
+def installers(fresh_machine: WineMachine) -> Installers:
     """The installers in the directory that NAS_WINDOWS_INSTALLERS names, or else new ones."""
     folder = os.environ.get(INSTALLERS_VARIABLE)
     return Installers.find(Path(folder)) if folder else build_installers()
 
 
 @pytest.fixture
-def machine(fresh_machine: "WineMachine", tmp_path: Path) -> "Iterator[WineMachine]":
+def machine(fresh_machine: WineMachine, tmp_path: Path) -> Iterator[WineMachine]:
     """A stopped machine with nothing installed."""
     machine = fresh_machine.clone(tmp_path / "machine")
     yield machine

@@ -5,7 +5,6 @@ from __future__ import annotations
 from argparse import Namespace
 from collections.abc import Sequence
 from functools import partial
-from typing import TypeVar
 
 from nasclustergui.cluster.access.columns import grant_columns, port_columns
 from nasclustergui.cluster.access.ports import listening_ports
@@ -28,8 +27,6 @@ from nasclustergui.session.session import Session
 from nasclustergui.ui.tables.columns import Column, build_rows, build_text_rows
 from nasclustergui.ui.tables.csv_export import format_csv
 
-T = TypeVar("T")
-
 
 def show_access(session: Session, options: Namespace) -> Exit:
     """Exit with UNREACHABLE if the list may be incomplete."""
@@ -50,7 +47,7 @@ def show_access(session: Session, options: Namespace) -> Exit:
     )
 
 
-def _print_items(
+def _print_items[T](
     options: Namespace, columns: Sequence[Column[T]], items: Sequence[T], gaps: str, *, scope: str
 ) -> Exit:
     if options.only and not items and not gaps:  # A typing error must not read as "nobody has access".

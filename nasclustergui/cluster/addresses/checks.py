@@ -64,7 +64,7 @@ class ClientsReachAllBricks(Check[Session], postcondition="clients_reach_bricks"
                 if not survey.all_responded(volume):
                     return _("Not all bricks of {volume} respond.").format(volume=volume.name)
             listings = read_clients_of_volumes(manager.pool, healed, job)
-        return next(filter(None, map(describe_disconnected_heal_daemon, healed, listings)), "")
+        return next(filter(None, map(describe_disconnected_heal_daemon, healed, listings, strict=True)), "")
 
 
 def _needs_heal_daemons(volume: Volume) -> bool:

@@ -210,7 +210,7 @@ def _undo_plan(
         return None, _("This change cannot be undone because it did not succeed. The commands show how far it got.")
     try:
         plan = from_json(str(entries[0].get("back", "")))  # the first entry stores the undo plan as "back"
-    except (InvalidInput, IndexError):
+    except InvalidInput, IndexError:
         return None, _("No undo plan was recorded for this change.")
     later = [
         other

@@ -116,7 +116,7 @@ def decrypt_backup(content: bytes, passphrase: Secret) -> ClusterBackup:
     try:
         document = json.loads(zlib.decompressobj().decompress(payload, MAX_BYTES))
         backup: ClusterBackup = from_json_data(ClusterBackup, document)
-    except (zlib.error, ValueError, TypeError, KeyError, AttributeError, RecursionError):
+    except zlib.error, ValueError, TypeError, KeyError, AttributeError, RecursionError:
         raise _damaged_error() from None  # The exception may quote a secret.
     _require_safe_names(backup)
     return backup

@@ -39,7 +39,7 @@ def load_record(cluster: str) -> BackupRecord | None:
     try:
         data = json.loads(read_limited(_record_file(cluster), _MAX_RECORD_BYTES))
         record: BackupRecord = from_json_data(BackupRecord, data)
-    except (OSError, ValueError, TypeError, AttributeError, RecursionError):
+    except OSError, ValueError, TypeError, AttributeError, RecursionError:
         return None
     return record
 
@@ -62,7 +62,7 @@ def has_revoked_credentials(cluster: str, created_at: float) -> bool:
     """Return whether this workstation has replaced the credentials that a backup of that time contains."""
     try:
         return created_at < float(read_limited(_replacement_file(cluster), _MAX_RECORD_BYTES))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         record = load_record(cluster)
         return record is not None and record.has_old_credentials and created_at <= record.created_at
 

@@ -122,7 +122,7 @@ def _comparisons(session: Session, state: ClusterState) -> Iterator[_Comparison]
 
 def _compare(session: Session, state: ClusterState, job: Job) -> DriftReport:
     tasks: dict[str, Callable[[Job], Any]] = {item.name: item.run for item in _comparisons(session, state)}
-    results = gather_outcomes(
+    results: dict[str, Any] = gather_outcomes(
         {**tasks, DRIFT_PREFIX: lambda inner: shared_settings.read(session, DRIFT_PREFIX, inner)}, job
     )
     stored_settings = results.pop(DRIFT_PREFIX)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from PySide6.QtCore import QUrl
 from PySide6.QtGui import QDesktopServices
@@ -23,8 +23,6 @@ from nasclustergui.ui.theme.states import DisplayState
 if TYPE_CHECKING:
     from nasclustergui.cluster.grafana.read import GrafanaFacts, RunningGrafana
     from nasclustergui.remote.port_forward import PortForward
-
-T = TypeVar("T")
 
 
 class GrafanaFlow(Flow):
@@ -64,7 +62,7 @@ class GrafanaFlow(Flow):
         for forward in self._forwards.values():
             forward.close()
 
-    def _read(self, work: Callable[[Session, Job], T], done: Callable[[T], object]) -> None:
+    def _read[T](self, work: Callable[[Session, Job], T], done: Callable[[T], object]) -> None:
         def deliver(handler: Callable[[Any], object], result: object) -> None:
             if self._reading is not None:  # Otherwise the cluster has been closed
                 self._reading = None

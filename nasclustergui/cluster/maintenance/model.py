@@ -170,5 +170,5 @@ def parse_record(node: str, text: str) -> MaintenanceRecord | None:
         data = json.loads(text)
         work = MaintenanceWork(str(data["command"]), bool(data["upgrade"]), bool(data["reboot"]))
         return MaintenanceRecord(work, parse_drain(node, text).created_at or 0.0, str(data["boot"]))
-    except (ValueError, KeyError, TypeError, RecursionError):
+    except ValueError, KeyError, TypeError, RecursionError:
         return None

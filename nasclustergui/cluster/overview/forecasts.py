@@ -8,12 +8,12 @@ import numpy as np
 
 from nasclustergui.core.forecast import Forecast, forecast_time_until_full
 from nasclustergui.core.job import Job
-from nasclustergui.core.series import TimeArray, ValueArray
+from nasclustergui.core.series import FloatArray, TimeArray
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import Capacity
 
 # Loads a chart's history. Arguments: chart ID, series names, since, until, number of points, job.
-HistoryLoader = Callable[[str, Sequence[str], float, float, int, Job], Mapping[str, tuple[TimeArray, ValueArray]]]
+HistoryLoader = Callable[[str, Sequence[str], float, float, int, Job], Mapping[str, tuple[TimeArray, FloatArray]]]
 # A forecast holds for one size of a volume, so it is stored by chart, name and total.
 ForecastKey = tuple[str, str, int | None]
 
@@ -56,7 +56,7 @@ def read_forecasts(
 
 def read_histories(
     load: HistoryLoader, chart: str, names: Iterable[str], now: float, job: Job
-) -> Iterator[tuple[str, TimeArray, ValueArray]]:
+) -> Iterator[tuple[str, TimeArray, FloatArray]]:
     """Yield each series that has enough readings for a forecast, over the longest range in which it has them."""
     pending = list(names)
     for seconds in _RANGES:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, Generic, NamedTuple, Protocol, TypeVar
+from typing import Any, NamedTuple, Protocol
 
 from PySide6.QtCore import QAbstractListModel, QModelIndex, QPersistentModelIndex, QRectF, QSize, Qt, Signal
 from PySide6.QtGui import QKeyEvent, QPainter
@@ -35,9 +35,6 @@ class ListLine(Protocol):
     def open_action_id(self) -> str: ...
 
     def paint(self, painter: QPainter, area: QRectF) -> None: ...
-
-
-L = TypeVar("L", bound=ListLine)
 
 
 class _ToggleLine(NamedTuple):
@@ -79,7 +76,7 @@ class _LineDelegate(QStyledItemDelegate):
         self._model.lines[index.row()].paint(painter, QRectF(option.rect).adjusted(_SIDE_MARGIN, 0, -_SIDE_MARGIN, 0))
 
 
-class LineList(QListView, Generic[L]):
+class LineList[L: ListLine](QListView):
     """It is as high as its lines, and never scrolls. `opened` carries the action ID of the line that was clicked."""
 
     opened = Signal(str)

@@ -119,5 +119,5 @@ def _ask_copy(node: Node, command: Command, job: Job) -> dict[str, Any]:
     result = run_checked(node, command, job)
     try:
         return dict(json.loads(result.stdout))
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         raise unexpected_output_error(node.name, result) from None

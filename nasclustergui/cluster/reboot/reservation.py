@@ -71,7 +71,7 @@ def parse_reservation(line: str, uptime: float) -> Reservation | None:
         data = json.loads(details)
         user = str(data["who"])
         boot_ids = {str(node): str(boot_id) for node, boot_id in data["boot_ids"].items()}
-    except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
+    except ValueError, KeyError, TypeError, AttributeError, RecursionError:
         user = _("someone")
         boot_ids = {}
     return Reservation(token, user, boot_ids, int(expires) - uptime)

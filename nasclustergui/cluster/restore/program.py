@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Callable
 from functools import cache
-from typing import Any, TypeVar
+from typing import Any
 
 from nasclustergui.cluster.restore.model import RestorePoint
 from nasclustergui.core.command import Command, Result
@@ -18,7 +18,6 @@ from nasclustergui.machines.scripts import shell, unexpected_output_error
 from nasclustergui.subsystems.backup.causes import fault_error
 from nasclustergui.subsystems.backup.model import RunFault
 
-T = TypeVar("T")
 _MODULES = (
     "restore_files",
     "restore_failover",
@@ -72,7 +71,7 @@ def wait_for_exit_command(volume: str) -> Command:
     return shell('sleep 1 && flock "$1" true', f"/run/nascluster-restore-{volume}.lock", timeout=120.0)
 
 
-def parse_answer(node: str, result: Result, parse: Callable[[Any], T]) -> T:
+def parse_answer[T](node: str, result: Result, parse: Callable[[Any], T]) -> T:
     """Apply `parse` to the JSON output, or raise the failure that it reports."""
     try:
         answer = json.loads(result.stdout)

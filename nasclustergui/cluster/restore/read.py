@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import cache, partial
-from typing import Any, TypeVar
+from typing import Any
 
 from nasclustergui.cluster.protection.sources import fixed_directory
 from nasclustergui.cluster.restore.configuration import ACCOUNT_FILES, read_owner_steps, read_saved_files
@@ -73,7 +73,6 @@ from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
 from nasclustergui.subsystems.share.permissions.gains import directory_gains
 from nasclustergui.subsystems.share.subsystem import SHARE
 
-T = TypeVar("T")
 ConfigurationReader = Callable[[], dict[str, str]]
 ShareReader = Callable[[], ShareState]
 
@@ -308,7 +307,7 @@ class RestoreReader:
         state = self._session.require_manager(GLUSTER).pool.read_volumes_and_peers(job)
         return plan_activate(snapshot, state, self._session.profile.name)
 
-    def _ask(self, verb: str, point: RestorePoint, parse: Callable[[Any], T], job: Job, **arguments: object) -> T:
+    def _ask[T](self, verb: str, point: RestorePoint, parse: Callable[[Any], T], job: Job, **arguments: object) -> T:
         command = program_command(verb, point, **arguments)
         result = self._session.nodes[point.node].run(
             playback_command(command) if self._session.playback else command, job

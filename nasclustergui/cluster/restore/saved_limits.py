@@ -27,7 +27,7 @@ QUOTAS_FILE = "quotas.json"
 def parse_limits(text: str) -> tuple[SavedLimit, ...] | None:
     try:
         return tuple(from_json_data(SavedLimit, entry) for entry in json.loads(text))
-    except (ValueError, TypeError, LookupError, AttributeError):
+    except ValueError, TypeError, LookupError, AttributeError:
         return None
 
 

@@ -110,7 +110,7 @@ def _parse_registration(value: bytes) -> EtcdRegistration | None:
     try:
         data = json.loads(value)
         registration = from_json_data(EtcdRegistration, {**data, "port": int(data["port"])})
-    except (ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError):
+    except ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError:
         return None
     return registration if registration.address and 1 <= registration.port <= MAX_PORT else None
 

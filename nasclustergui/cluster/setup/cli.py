@@ -9,7 +9,7 @@ from collections.abc import Callable
 from contextlib import closing, nullcontext
 from functools import partial
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from nasclustergui.cluster.setup.checks.model import CheckReport, check_title
 from nasclustergui.cluster.setup.checks.read import check_machines
@@ -51,8 +51,6 @@ from nasclustergui.core.text import decode_text
 from nasclustergui.local.profile_toml import parse_profile
 from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.machines.packages import require_available_packages
-
-T = TypeVar("T")
 
 
 def setup(options: Namespace) -> Exit:
@@ -123,7 +121,7 @@ def password_file_handler(password_file: str) -> PromptHandler:
     return ask
 
 
-def _read(task: Callable[[Job], T]) -> T:
+def _read[T](task: Callable[[Job], T]) -> T:
     return run_without_progress("setup", task)
 
 

@@ -16,7 +16,7 @@ from nasclustergui.core.forecast import Trend, estimate_trend
 from nasclustergui.core.job import Job
 from nasclustergui.core.pacing import Pacer
 from nasclustergui.core.parallel import gather_outcomes
-from nasclustergui.core.series import TimeArray, ValueArray
+from nasclustergui.core.series import FloatArray, TimeArray
 from nasclustergui.core.usage import UsageReport, normalize_directory
 from nasclustergui.machines.usage.history import find_last_report
 from nasclustergui.session.session import Session
@@ -150,7 +150,7 @@ def _trends_from_prometheus(
 ) -> dict[str, Trend]:
     def load(
         query: str, names: Sequence[str], since: float, until: float, points: int, job: Job
-    ) -> dict[str, tuple[TimeArray, ValueArray]]:
+    ) -> dict[str, tuple[TimeArray, FloatArray]]:
         found = session.require_manager(MONITORING).query_range(query, since, until, points, job)
         by_volume = {series.labels.get("volume"): series for series in found}
         return {name: (by_volume[name].times, by_volume[name].values) for name in names if name in by_volume}
@@ -163,7 +163,7 @@ def _trends_from_prometheus(
     return {}
 
 
-def _trend(times: TimeArray, values: ValueArray, *, unit: float) -> Trend | None:
+def _trend(times: TimeArray, values: FloatArray, *, unit: float) -> Trend | None:
     """`unit` is the number of bytes that a value of 1 stands for."""
     trend = estimate_trend(times, values)
     return trend and Trend(trend.slow * unit, trend.likely * unit, trend.fast * unit, trend.history)

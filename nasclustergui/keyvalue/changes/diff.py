@@ -59,7 +59,7 @@ def _format_json(text: str) -> str:
         return text
     try:
         return json.dumps(json.loads(stripped), indent=2, ensure_ascii=False, sort_keys=True)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return text
 
 

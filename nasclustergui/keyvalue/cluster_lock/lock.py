@@ -116,7 +116,7 @@ class ClusterLock:
                 self._tenure = None
             try:
                 tenure.leave(self.client(), hold.running_plan)
-            except (NasError, Cancelled):
+            except NasError, Cancelled:
                 tenure.leave(None, hold.running_plan)
 
     def close(self) -> None:

@@ -54,7 +54,7 @@ def parse_drain(node: str, text: str) -> DrainMarker:
     """
     try:
         fields = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         fields = None
     if not isinstance(fields, Mapping):
         return DrainMarker(node, reason=sanitize_line(text))

@@ -279,7 +279,7 @@ def _require_list(value: Any) -> list[Any]:
 def _int_field(data: Mapping[str, Any], name: str) -> int:
     try:
         return int(data.get(name, 0))
-    except (TypeError, ValueError, OverflowError):  # OverflowError: "Infinity"
+    except TypeError, ValueError, OverflowError:  # OverflowError: "Infinity"
         return 0
 
 

@@ -97,7 +97,7 @@ class PrefixDeletion:
                 self._job.raise_if_cancelled()
                 self._delete(batch)
                 self._report_progress(started)
-        except (Cancelled, NasError):
+        except Cancelled, NasError:
             self._job.write_output("", _("{summary} The other keys are unchanged.").format(summary=self.summary()))
             raise
         if self.skipped:

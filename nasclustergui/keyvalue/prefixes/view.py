@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from pathlib import Path
-from typing import TypeVar
 
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QCheckBox, QFileDialog, QWidget
@@ -46,7 +45,6 @@ from nasclustergui.ui.widgets.parts import (
     stretched,
 )
 
-T = TypeVar("T")
 FILE_FILTER = "*.json *.yaml *.yml"
 
 
@@ -116,7 +114,7 @@ class PrefixView(KeyValueSection):
 
     # ---- Counting
 
-    def _run(self, text: str, work: Callable[[KeySpace, Job], T], done: Callable[[T], object]) -> None:
+    def _run[T](self, text: str, work: Callable[[KeySpace, Job], T], done: Callable[[T], object]) -> None:
         """Run a query in the background, showing `text` until it finishes."""
         self.status_label.set_text(text)
         self.cancel_button.show()

@@ -6,7 +6,6 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
-from typing import TypeVar
 
 from nasclustergui.core.command import Result
 from nasclustergui.core.disks import READ_ONLY_OPTIONS
@@ -34,7 +33,6 @@ from nasclustergui.machines.details.sections import (
 from nasclustergui.machines.details.smart import SmartData, assess_disks
 from nasclustergui.machines.fstab import unescape_mount_path
 
-T = TypeVar("T")
 _DMI_FILES = {"vendor": "sys_vendor", "product": "product_name", "serial": "product_serial", "board": "board_name"}
 _BIOS_FILES = {"bios": "bios_version", "bios_date": "bios_date"}
 _DMI_PLACEHOLDERS = ("to be filled by o.e.m.", "default string", "not specified", "system serial number", "none", "0")
@@ -55,10 +53,10 @@ def parse_facts(node: str, result: Result) -> MachineFacts:
     sections = defaultdict(str, split_sections(node, result))
     missing: list[str] = []
 
-    def parse_section(name: str, parse: Callable[[], T], default: T) -> T:
+    def parse_section[T](name: str, parse: Callable[[], T], default: T) -> T:
         try:
             return parse()
-        except (ValueError, KeyError, IndexError):
+        except ValueError, KeyError, IndexError:
             missing.append(name)
             return default
 

@@ -56,7 +56,7 @@ def parse_firewall(tags: Tags) -> FirewallFacts:
     try:
         chains = list(nftables.blocking_chains(tags["ruleset"][0])) if "ruleset" in tags else []
         return _front_end_facts(kind, chains, tags) if front_ends else _nftables_facts(chains, tags)
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         return FirewallFacts(
             kind, unsupported_reason=_("The rules of {firewall} cannot be read.").format(firewall=kind)
         )

@@ -50,7 +50,7 @@ def load_last_report(volume_id: str, directory: str, *, lists: Collection[str] =
         data = json.loads(read_limited(_path(volume_id, directory), MAX_FILE_BYTES))
         needed = {name: value for name, value in data.items() if name in lists or name not in _LONG_LISTS}
         report: UsageReport = from_json_data(UsageReport, needed)
-    except (OSError, ValueError, TypeError, KeyError, AttributeError, RecursionError):
+    except OSError, ValueError, TypeError, KeyError, AttributeError, RecursionError:
         return None
     return report
 

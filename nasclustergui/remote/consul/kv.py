@@ -6,7 +6,7 @@ import threading
 from collections.abc import Sequence
 from dataclasses import replace
 from http import HTTPStatus
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 from weakref import WeakSet
 
 from nasclustergui import deprecated_names
@@ -35,8 +35,6 @@ from nasclustergui.remote.keyvalue.types import (
 
 MIN_SESSION_TTL = 10  # Seconds; Consul's default for session_ttl_min.
 SESSION_NAME = "nasclustergui"
-
-Worker = TypeVar("Worker", ConsulKeyWatch, LeaseKeeper)
 
 
 class ConsulStore:
@@ -171,7 +169,7 @@ class ConsulStore:
             raise Cancelled
         return KeyRequests(self._client, self.datacenter, timeout_seconds, job)
 
-    def _stop_on_close(self, worker: Worker) -> Worker:
+    def _stop_on_close[Worker: (ConsulKeyWatch, LeaseKeeper)](self, worker: Worker) -> Worker:
         with self._mutex:
             self._workers.add(worker)
             if self._closed:

@@ -7,7 +7,6 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
-from typing import TypeVar
 
 from nasclustergui.core.bugs import log_bug
 from nasclustergui.core.errors import Cancelled, NasError
@@ -24,8 +23,6 @@ from nasclustergui.remote.keyvalue.types import (
     WatchState,
     WatchStateKind,
 )
-
-T = TypeVar("T")
 
 _LONG_WAIT = 120.0  # Seconds
 _SHORT_WAIT = 3.0  # After a change: a restore during the pause lowers the index, and would not end the next query.
@@ -124,7 +121,7 @@ class ConsulKeyWatch:
     def _notify(self, kind: WatchStateKind, revision: int, error: str = "") -> None:
         self._call(self._on_state, WatchState(kind, self._requests.client.current_agent, revision, error))
 
-    def _call(self, callback: Callable[[T], None], argument: T) -> None:
+    def _call[T](self, callback: Callable[[T], None], argument: T) -> None:
         self._job.raise_if_cancelled()
         try:
             callback(argument)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
@@ -23,7 +23,6 @@ from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT, CallKind, EtcdSes
 from nasclustergui.remote.etcd.snapshot import ProgressCallback, SnapshotInfo, write_snapshot
 from nasclustergui.remote.etcd.types import Alarm, MemberInfo
 
-T = TypeVar("T")
 _DEFRAGMENT_TIMEOUT = 600.0  # Seconds that defragmenting a large database may take.
 _SNAPSHOT_IDLE_TIMEOUT = 30.0  # Seconds without data before a snapshot download fails.
 _ADD_LEARNER = 2  # The field number of MemberAddRequest.isLearner in rpc.proto.
@@ -100,7 +99,7 @@ class EtcdAdmin(EtcdSession):
             endpoint, lambda link: write_snapshot(path, _snapshot_chunks(link, job), on_progress), write=False
         )
 
-    def _call_member(self, endpoint: str, attempt: Callable[[MemberConnection], T], *, write: bool = True) -> T:
+    def _call_member[T](self, endpoint: str, attempt: Callable[[MemberConnection], T], *, write: bool = True) -> T:
         """Run `attempt` against one specific member. Raises StoreError or Cancelled."""
         link = self._connection_to(parse_endpoint(endpoint, self._tls_by_default))
         try:

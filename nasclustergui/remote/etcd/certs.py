@@ -62,7 +62,7 @@ def common_name(profile: EtcdProfile) -> str:
     """Return the user name in the profile's client certificate, or "" if there is none."""
     try:
         subject = x509.load_pem_x509_certificate(read_limited(Path(profile.cert).expanduser(), MAX_PEM_BYTES)).subject
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ""  # The connection attempt will report the problem.
     names = subject.get_attributes_for_oid(NameOID.COMMON_NAME)
     return str(names[0].value) if names else ""
@@ -120,7 +120,7 @@ def _requires_client_certificate(endpoint: Endpoint, timeout: float) -> bool | N
         with _connect(endpoint, timeout) as plain, unverified_context().wrap_socket(plain) as secure:
             secure.sendall(_PROBE_REQUEST)
             return not secure.recv(1)
-    except (ssl.SSLError, ConnectionError):
+    except ssl.SSLError, ConnectionError:
         return True
     except OSError:
         return None

@@ -6,7 +6,7 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
-from typing import Any, TypeVar
+from typing import Any
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import Cancelled
@@ -16,8 +16,6 @@ from nasclustergui.remote.etcd.endpoint import Endpoint
 from nasclustergui.remote.etcd.errors import RetryAction, RpcFailed
 from nasclustergui.remote.etcd.rpc import create_unary_stub, etcd_protos, extra_unary_methods, grpc_module
 from nasclustergui.remote.etcd.tls import TlsFiles
-
-T = TypeVar("T")
 
 _MESSAGE_LIMIT = 64 << 20  # In bytes. gRPC's default of 4 MiB is too small for a page of large values.
 _CHANNEL_OPTIONS = (
@@ -239,7 +237,7 @@ class Watchdog(threading.Thread):
                 return
 
 
-def with_login_retry(link: MemberConnection, call: Callable[[], T]) -> T:
+def with_login_retry[T](link: MemberConnection, call: Callable[[], T]) -> T:
     """Run `call`, and retry it once with a new login if the token has expired. Raises RpcFailed or Cancelled."""
     try:
         return call()

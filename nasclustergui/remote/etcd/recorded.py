@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Callable
 from functools import wraps
-from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Any, Concatenate
 
 from nasclustergui.core.codec import to_json_data, type_hints
 from nasclustergui.core.job import Job
@@ -13,14 +13,11 @@ from nasclustergui.core.job import Job
 if TYPE_CHECKING:
     from nasclustergui.remote.etcd.session import EtcdSession
 
-C = TypeVar("C", bound="EtcdSession")
-P = ParamSpec("P")
-T = TypeVar("T")
 
 _IGNORED_ARGUMENTS = ("job", "timeout_seconds")  # Arguments that do not affect the result.
 
 
-def record_and_replay(read: Callable[Concatenate[C, P], T]) -> Callable[Concatenate[C, P], T]:
+def record_and_replay[C: "EtcdSession", **P, T](read: Callable[Concatenate[C, P], T]) -> Callable[Concatenate[C, P], T]:
     """Decorate a function or method that takes the client first and returns plain data.
 
     Recordings identify the call by the function's name and its keyword arguments' names, so these must not change.

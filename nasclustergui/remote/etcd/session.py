@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from enum import Enum
-from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Protocol
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import Cancelled, InvalidInput, StoreError
@@ -25,7 +25,6 @@ from nasclustergui.remote.etcd.tls import TlsFiles, load_tls, probe_tls_error
 if TYPE_CHECKING:
     from nasclustergui.remote.recorders import EtcdCallRecorder
 
-T = TypeVar("T")
 DEFAULT_TIMEOUT = 8.0  # An election takes up to 2 s, so this allows two rounds of attempts.
 _PENALTY_SECONDS = 5.0  # Seconds for which a failed member is tried last.
 # Seconds between rounds, with exponential backoff and jitter.
@@ -80,7 +79,7 @@ class Failover:
         """Try other members first for a few seconds."""
         self._penalty_until[index] = self._clock() + _PENALTY_SECONDS
 
-    def call(
+    def call[T](
         self,
         attempt: Callable[[MemberConnection, float], T],
         *,
@@ -140,7 +139,7 @@ class Failover:
             raise StoreError(faults[0], hint=hint, details=details).with_settings_section("etcd")
 
 
-class _FailoverCall(Generic[T]):
+class _FailoverCall[T]:
     """The state of one call across its attempts: the result, or each member's failure."""
 
     def __init__(
@@ -325,14 +324,14 @@ class EtcdSession:
             self.recorder.record_key_read_outcome(None)
         return reply
 
-    def recorded_call(self, request: Callable[[], str], _kind: Callable[[], Any], call: Callable[[], T]) -> T:
+    def recorded_call[T](self, request: Callable[[], str], _kind: Callable[[], Any], call: Callable[[], T]) -> T:
         """Run `call` and record its result under the key `request()`.
 
         Playback overrides this, and decodes the recorded result as the type `_kind()`. See `record_and_replay`.
         """
         return call() if self.recorder is None else self.recorder.record_call(request(), call)
 
-    def _call_with_failover(
+    def _call_with_failover[T](
         self,
         attempt: Callable[[MemberConnection, float], T],
         call_kind: CallKind,

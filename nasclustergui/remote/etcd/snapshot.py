@@ -101,7 +101,7 @@ def _check_with_tool(info: SnapshotInfo) -> SnapshotInfo:
     try:
         process = subprocess.run(argv, env=environment, capture_output=True, timeout=_TOOL_TIMEOUT, check=False)
         status = json.loads(process.stdout) if process.returncode == 0 else None
-    except (OSError, ValueError, subprocess.TimeoutExpired):
+    except OSError, ValueError, subprocess.TimeoutExpired:
         return info
     if status is None:
         text = _("{tool} rejected the snapshot {path}.").format(tool=tool, path=info.path)

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.remote.keyvalue.leases import LeaseKeeper, Leases
 from nasclustergui.remote.keyvalue.types import Compare, KeyValue, Listing, OnEvents, OnState, Operation, TxnResult
-
-T = TypeVar("T")
 
 
 class Watch(Protocol):
@@ -104,7 +102,7 @@ class KeyValueStore(Leases, Protocol):
         """
 
 
-def retry_if_outcome_unknown(request: Callable[[], T]) -> T:
+def retry_if_outcome_unknown[T](request: Callable[[], T]) -> T:
     """Call the function, and retry once if the outcome is unknown."""
     try:
         return request()

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from nasclustergui.core.errors import Cancelled, ServiceDown
 from nasclustergui.core.i18n import _
@@ -21,7 +21,6 @@ from nasclustergui.remote.kubernetes.client import (
     unexpected_response_error,
 )
 
-T = TypeVar("T")
 ApiObject = Mapping[str, Any]
 NamespacedName = tuple[str, str]
 
@@ -42,7 +41,7 @@ def parsing_response() -> Iterator[None]:
 
 
 @dataclass(frozen=True)
-class ApiCollection(Generic[T]):
+class ApiCollection[T]:
     """All objects of one kind.
 
     Attributes:
@@ -76,7 +75,7 @@ class ApiCollection(Generic[T]):
                 query["continue"] = page["metadata"]["continue"]
 
 
-class CollectionWatch(Generic[T]):
+class CollectionWatch[T]:
     """A copy of a collection that a thread keeps current, until `stop` is called or an error ends it.
 
     The thread also does the listing, so that a reading that times out does not discard a long download.
@@ -190,5 +189,5 @@ def _namespaced_name(item: ApiObject) -> NamespacedName:
     return item["metadata"].get("namespace", ""), item["metadata"]["name"]
 
 
-def _in_order(objects: Mapping[NamespacedName, T]) -> tuple[T, ...]:
+def _in_order[T](objects: Mapping[NamespacedName, T]) -> tuple[T, ...]:
     return tuple(objects[name] for name in sorted(objects))

@@ -95,7 +95,7 @@ class ChannelCommand:
         self.started = True
         try:
             deadline.wait_until(self._pump)
-        except (Cancelled, DeadlineExceeded):
+        except Cancelled, DeadlineExceeded:
             self._wait_for_pid(deadline.wakeup)
             raise
         self._err = self._err.removeprefix(self._prompt_ending)

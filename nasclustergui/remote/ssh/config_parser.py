@@ -179,7 +179,7 @@ class _HostConfigParser:
             name = f"{self.host}.{domain}"
             try:
                 socket.getaddrinfo(f"{name}.", None)
-            except (OSError, UnicodeError):
+            except OSError, UnicodeError:
                 continue
             self.host = name
             return
@@ -190,5 +190,5 @@ def _normalize_host(host: str) -> str:
     try:
         (info,) = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM, flags=socket.AI_NUMERICHOST)
         return socket.getnameinfo(info[4], socket.NI_NUMERICHOST | socket.NI_NUMERICSERV)[0]
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return host.lower()

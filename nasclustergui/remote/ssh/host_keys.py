@@ -83,7 +83,7 @@ def _matches_pattern(text: str, pattern: str) -> bool:
 def _hash_matches(hashed: str, token: str) -> bool:
     try:
         salt, digest = (base64.b64decode(part) for part in hashed.split("|")[2:4])
-    except (ValueError, binascii.Error):
+    except ValueError, binascii.Error:
         return False
     return hmac.compare_digest(hmac.new(salt, token.encode(), hashlib.sha1).digest(), digest)
 
@@ -98,7 +98,7 @@ def parse_known_hosts(file: Path, text: str) -> tuple[KnownHostsEntry, ...]:
             continue
         try:
             key = base64.b64decode(fields[2], validate=True)
-        except (ValueError, binascii.Error):
+        except ValueError, binascii.Error:
             continue
         entries.append(
             KnownHostsEntry(file=file, line=number, marker=marker, patterns=fields[0], key_type=fields[1], key=key)

@@ -171,7 +171,7 @@ def _parse_public_key(data: bytes) -> bytes:
     try:
         blob = base64.b64decode(fields[1], validate=True)
         return blob if key_type_of(blob).encode() == fields[0] else b""
-    except (IndexError, binascii.Error):
+    except IndexError, binascii.Error:
         return b""
 
 

@@ -70,7 +70,7 @@ class KeyFiles:
                 stamp = _check_file(path)
                 if path not in self._loaded or self._loaded[path][0] != stamp:
                     self._loaded[path] = (stamp, _parse(path, passphrase=None))
-            except (KeyProblem, paramiko.PasswordRequiredException):
+            except KeyProblem, paramiko.PasswordRequiredException:
                 return False
             return True
 

@@ -108,7 +108,7 @@ class SshNodes:
                 route = self.route(name)
                 is_direct = len(route.hops) == 1 and not route.target.proxy_command
                 address = local_address_for(transport.getpeername()) if is_direct else ""
-            except (NodeError, OSError):
+            except NodeError, OSError:
                 continue
             return address if address and not ipaddress.ip_address(address).is_loopback else ""
         return ""

@@ -210,7 +210,7 @@ def _as_proxy_jump(hop: Hop) -> str:
     try:
         options, destinations = getopt.gnu_getopt(shlex.split(rest), "aqxTW:l:p:J:")
         (destination,) = destinations
-    except (getopt.GetoptError, ValueError):
+    except getopt.GetoptError, ValueError:
         return ""
     flags = dict(options)
     user = flags.get("-l", "")

@@ -145,7 +145,7 @@ class SshChannel(paramiko.Channel):
         """Send a few bytes without blocking. Return False if the channel is closed or its window is full."""
         try:
             return self.send_ready() and self.send(data) == len(data)
-        except (paramiko.SSHException, EOFError, OSError):
+        except paramiko.SSHException, EOFError, OSError:
             return False
 
     def terminate_and_close(self) -> None:

@@ -88,7 +88,7 @@ def parse_node_list(lines: Sequence[str]) -> NodeList:
     try:
         revision = int(lines[0])
         entries: list[ListedNode] = [from_json_data(ListedNode, json.loads(line)) for line in lines[1:]]
-    except (AttributeError, LookupError, RecursionError, TypeError, ValueError):
+    except AttributeError, LookupError, RecursionError, TypeError, ValueError:
         return NodeList()
     if revision < 1 or not all(map(_is_valid, entries)):
         return NodeList()

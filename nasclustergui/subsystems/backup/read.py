@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.command import Command, Result, Secret, check_result
@@ -50,7 +50,6 @@ from nasclustergui.subsystems.backup.model import (
 )
 from nasclustergui.subsystems.backup.validation import JOB_NAME, require_ready_node
 
-T = TypeVar("T")
 _PARSE_ERRORS = (ValueError, TypeError, LookupError, AttributeError, RecursionError)
 _LIST_DISKS = Command(("lsblk", "--json", "--bytes", "--output", "NAME,PATH,UUID,FSTYPE,LABEL,SIZE,MOUNTPOINT"))
 _STORAGE_DEVICE = re.compile(r"/dev/(rbd|drbd|mapper/ceph-)")  # Failover volumes, DRBD, and the volumes of OSDs
@@ -151,7 +150,7 @@ def run_explained(node: Node, command: Command, job: Job) -> Result:
     return check_result(node.name, command, result)
 
 
-def _query_runner(kind: type[T], node: Node, command: Command, job: Job) -> T:
+def _query_runner[T](kind: type[T], node: Node, command: Command, job: Job) -> T:
     result = run_explained(node, command, job)
     try:
         value: T = from_json_data(kind, json.loads(result.stdout))

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
-from typing import TypeVar
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.backup.model import RunSchedule
-
-T = TypeVar("T", bound=RunSchedule)
 
 OFF = "off"
 HOURLY = "hourly"
@@ -27,7 +24,7 @@ def schedule_zone(schedule: RunSchedule) -> str:
     return schedule.calendar.rpartition(" ")[2]
 
 
-def with_rule(schedule: T, rule: str, default_zone: str, field: str = "schedule") -> T:
+def with_rule[T: RunSchedule](schedule: T, rule: str, default_zone: str, field: str = "schedule") -> T:
     """Return the schedule with another rule. It keeps its time zone, if it has one. Raises InvalidInput."""
     rule = rule.strip()
     zone = schedule_zone(schedule) or default_zone

@@ -7,15 +7,13 @@ import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.job import Job
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.ceph.client import CephClient
 from nasclustergui.subsystems.ceph.model import CephState
-
-T = TypeVar("T")
 
 REFRESH_SECONDS = 30.0
 PAUSE_FACTOR = 5  # A slow listing is followed by a pause this many times as long
@@ -29,7 +27,7 @@ class ListingContext(NamedTuple):
     on_change: Callable[[], None]
 
 
-class BackgroundListing(ABC, Generic[T]):
+class BackgroundListing[T](ABC):
     """A thread-safe cache of one part of the state, such as the images or the buckets."""
 
     def __init__(self, context: ListingContext) -> None:

@@ -44,7 +44,7 @@ class DatacenterReader:
             agent_name, leader = select_agent(self._client, job)
             try:
                 return self._read(agent_name, leader, job)
-            except (NoLeader, AgentUnavailable):  # The leader or the agent was lost halfway, or they are cut off.
+            except NoLeader, AgentUnavailable:  # The leader or the agent was lost halfway, or they are cut off.
                 if leader and (leaders_agent := self._find_agent_at(host_of(leader), job)):
                     self._client.current_agent = leaders_agent
                 agent_name, leader = select_agent(self._client, job)

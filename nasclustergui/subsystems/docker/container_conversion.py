@@ -178,7 +178,7 @@ def _tmpfs(target: str, options: str) -> tuple[str, list[str]]:
                 retained["tmpfs-mode"] = f"{int(value, 8):o}"
             elif name != "ro" and name not in _TMPFS_DEFAULTS:
                 dropped.append(f"--tmpfs {target}:{option}")
-        except (ValueError, InvalidInput):  # a size in percent
+        except ValueError, InvalidInput:  # a size in percent
             dropped.append(f"--tmpfs {target}:{option}")
     mount_options = [f"{name}={retained[name]}" for name in ("tmpfs-size", "tmpfs-mode") if name in retained]
     mount = format_mount(

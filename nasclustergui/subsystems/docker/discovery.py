@@ -91,7 +91,7 @@ def detect(node: Node, scan: NodeDaemons, job: Job) -> ServiceDetection:
         if swarm.get("ControlAvailable"):
             try:
                 neighbours += map(_neighbour, json.loads(docker.request("/nodes", job)))
-            except (CommandFailed, ServiceDown):  # without a leader, only the managers are known
+            except CommandFailed, ServiceDown:  # without a leader, only the managers are known
                 job.raise_if_cancelled()
     except (KeyError, TypeError, ValueError, AttributeError) as error:
         text = _("{node}: Docker returned an unexpected response.").format(node=node.name)

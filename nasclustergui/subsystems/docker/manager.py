@@ -11,7 +11,7 @@ from functools import partial
 from http import HTTPStatus
 from itertools import chain
 from operator import attrgetter
-from typing import Any, NamedTuple, TypeVar, cast
+from typing import Any, NamedTuple, cast
 from urllib.parse import quote
 
 from nasclustergui.core.command import Command, Result, Secret
@@ -59,7 +59,6 @@ from nasclustergui.subsystems.docker.parse import ApiObject, EngineSnapshot, Swa
 from nasclustergui.subsystems.docker.recording import replay_logs
 from nasclustergui.subsystems.docker.resource_usage import UsageSamples
 
-T = TypeVar("T")
 RECHECK_INTERVAL = 60.0  # how often a node without Docker, and other rarely changing facts, are checked again
 LEADER_TIMEOUT = 2.0  # for requests that wait for the leader, which may be down
 JOIN_TIMEOUT = 30.0  # Docker itself waits for 20 s
@@ -198,7 +197,7 @@ class DockerManager(Manager[DockerState]):
             elif not container.service and container.state != "exited" and time.monotonic() < deadline:
                 try:
                     details = self.inspect(node, "containers", container.id, job)
-                except (CommandFailed, ServiceDown):  # one stuck container; a step that stops it checks again
+                except CommandFailed, ServiceDown:  # one stuck container; a step that stops it checks again
                     job.raise_if_cancelled()
                     details = None
                 auto_remove[container.id] = bool(details and details["HostConfig"].get("AutoRemove"))
@@ -218,7 +217,7 @@ class DockerManager(Manager[DockerState]):
         if reading.container_ids != ids or time.monotonic() >= reading.next_read_at:
             try:
                 bind_mounts = self.read_bind_mounts(engine.node, containers, job)
-            except (CommandFailed, ServiceDown, NodeError):
+            except CommandFailed, ServiceDown, NodeError:
                 job.raise_if_cancelled()
                 bind_mounts = reading.bind_mounts
             reading = BindMountReading(time.monotonic() + RECHECK_INTERVAL, ids, bind_mounts)
@@ -242,7 +241,7 @@ class DockerManager(Manager[DockerState]):
         if time.monotonic() >= due:
             try:
                 encrypted = self.key_is_encrypted(engine, job)
-            except (CommandFailed, NodeError):
+            except CommandFailed, NodeError:
                 job.raise_if_cancelled()
             self._encrypted_keys[engine.node] = (time.monotonic() + RECHECK_INTERVAL, encrypted)
         return replace(engine, autolock=encrypted)
@@ -309,7 +308,7 @@ class DockerManager(Manager[DockerState]):
             services = self._get_parsed(
                 node, "/services", job, partial(self._parse_services, node, objects["network"], job)
             )
-        except (CommandFailed, ServiceDown, NodeError):
+        except CommandFailed, ServiceDown, NodeError:
             job.raise_if_cancelled()
             return None
         known = {service.id: service.tasks for service in self._state.services}
@@ -334,7 +333,7 @@ class DockerManager(Manager[DockerState]):
         services = (parse.parse_service(item, self._unlisted_network_names | names) for item in raw)
         return tuple(sorted(services, key=attrgetter("name")))
 
-    def _get_parsed(self, node: str, path: str, job: Job, parse: Callable[[Any], T]) -> T:
+    def _get_parsed[T](self, node: str, path: str, job: Job, parse: Callable[[Any], T]) -> T:
         """Return the parsed response for an API path, reusing the previous result if the response is unchanged."""
         raw = self.api_client(node).request(path, job)
         cached = self._response_cache.get((node, path))
@@ -425,7 +424,7 @@ class DockerManager(Manager[DockerState]):
         for other in (node, *others):
             try:
                 self.api_client(other).request("/swarm", job, LEADER_TIMEOUT)
-            except (ServiceDown, NodeError):
+            except ServiceDown, NodeError:
                 job.raise_if_cancelled()
                 continue
             except CommandFailed:  # the command itself will report this

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import fields, replace
 from functools import cache
 from operator import attrgetter
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 from zlib import crc32
 
 from nasclustergui.core.clock import parse_timestamp, wall_time
@@ -40,9 +40,6 @@ SERVICE_LABEL = "com.docker.swarm.service.name"  # the label on a task's contain
 ApiObject = Mapping[str, Any]
 _WILDCARD_ADDRESS = re.compile(r"^(0\.0\.0\.0|::)?:$")  # the address of a port that is published on all interfaces
 _ANONYMOUS_VOLUME = re.compile(r"[0-9a-f]{64}")
-
-
-T = TypeVar("T")
 
 
 class EngineSnapshot(NamedTuple):
@@ -83,7 +80,7 @@ class SwarmSnapshot(NamedTuple):
     objects: tuple[DockerObject, ...]
 
 
-def reuse_unchanged(items: Iterable[T], before: tuple[T, ...], key_field: str = "id") -> tuple[T, ...]:
+def reuse_unchanged[T](items: Iterable[T], before: tuple[T, ...], key_field: str = "id") -> tuple[T, ...]:
     """Return the items, reusing the previous objects where they are equal, so that views can skip them by identity."""
     key = attrgetter(key_field)
     known = {key(item): item for item in before}
@@ -100,7 +97,7 @@ def _api_paths(kind: Any) -> tuple[tuple[str, str], ...]:
     return tuple((item.name, item.metadata["api"]) for item in fields(kind) if item.metadata)
 
 
-def from_api(kind: type[T], raw: ApiObject, /, **overrides: Any) -> T:
+def from_api[T](kind: type[T], raw: ApiObject, /, **overrides: Any) -> T:
     """Build a dataclass from its `api_field` paths and `overrides`. Missing values keep their defaults."""
     api_paths = _api_paths(kind)  # type: ignore[arg-type]  # a class is hashable
     return kind(**{name: value for name, path in api_paths if (value := get_by_dotted_path(raw, path))} | overrides)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Generic, TypeVar
 
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QComboBox
@@ -16,7 +15,6 @@ from nasclustergui.subsystems.drbd.model import DrbdState, Replica
 from nasclustergui.ui.dialogs.form import DialogContext, FormDialog
 from nasclustergui.ui.widgets.parts import combo
 
-T = TypeVar("T")
 DrbdDialogContext = DialogContext[DrbdState, DrbdManager]
 
 
@@ -41,7 +39,7 @@ def _node_label(replica: Replica) -> str:
     return f"{replica.node} ({', '.join(states)})" if replica.is_up else replica.node
 
 
-class BackgroundDiskReader(Generic[T]):
+class BackgroundDiskReader[T]:
     """Examines disks in the background for a dialog, which is refreshed when the result or an error arrives."""
 
     def __init__(self, dialog: FormDialog, context: DrbdDialogContext, on_result: Callable[[T], object]) -> None:

@@ -85,7 +85,7 @@ def parse_snapshot(node: str, result: Result) -> NodeSnapshot:
         raise _unreadable_error(node, result, tags)
     try:
         return _parse_tags(node, tags)
-    except (LookupError, ValueError, OverflowError):
+    except LookupError, ValueError, OverflowError:
         raise _unreadable_error(node, result, tags) from None
 
 

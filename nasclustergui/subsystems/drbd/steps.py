@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import asdict, dataclass, replace
-from typing import Concatenate, NamedTuple, ParamSpec
+from typing import Concatenate, NamedTuple
 
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.command import Command
@@ -36,8 +36,6 @@ from nasclustergui.subsystems.drbd.model import Mount, Peer, Replica, Resource, 
 DRIVER = "drbd"
 _POSTCONDITION_TIMEOUT = 60.0  # Nodes try to connect every 10 seconds, and the first attempts can collide.
 
-Fields = ParamSpec("Fields")
-
 
 @dataclass(frozen=True)
 class ReplicaSteps:
@@ -46,7 +44,7 @@ class ReplicaSteps:
     resource: Resource
     node: str
 
-    def expect(
+    def expect[**Fields](
         self, kind: Callable[Concatenate[str, str, Fields], NodeCheck], *args: Fields.args, **kwargs: Fields.kwargs
     ) -> Postcondition:
         """Return a postcondition about the resource on this node. The arguments are the check's further fields."""

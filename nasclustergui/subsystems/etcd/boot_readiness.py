@@ -58,7 +58,7 @@ def check_peer_certificate(node: Node, member: Member, job: Job) -> Iterator[Fai
         arguments, environment = read_process(node, daemon.pid, job)
         try:
             options = resolve_options(node, daemon.pid, arguments, environment, job=job)
-        except (CommandFailed, UnexpectedOutput):  # a broken configuration file is reported when that node is rebooted
+        except CommandFailed, UnexpectedOutput:  # a broken configuration file is reported when that node is rebooted
             continue
         if fault := _certificate_fault(node, daemon, options, option_prefix="peer-", job=job, verify=False):
             title = _("etcd on {node} would reject a returning member").format(node=node.name)

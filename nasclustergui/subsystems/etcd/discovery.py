@@ -206,7 +206,7 @@ def _list_members(node: Node, pid: int, options: Mapping[str, str], endpoint: st
             )
             for member in members
         ]
-    except (NodeError, KeyError, TypeError, ValueError, AttributeError):
+    except NodeError, KeyError, TypeError, ValueError, AttributeError:
         return []
 
 

@@ -186,8 +186,8 @@ class EtcdManager(BaseDriver):
             return member
         if status.denied_reason:
             return replace(member, status_requires_root=True, response_seconds=status.response_seconds)
-        values = {name: getattr(status, name) for name in _STATUS_FIELDS} | {"db_size_in_use": status.db_in_use}
-        return replace(member, **values, revision=status.revision or None)
+        values = {name: getattr(status, name) for name in _STATUS_FIELDS}
+        return replace(member, **values, db_size_in_use=status.db_in_use, revision=status.revision or None)
 
     def _node_name(self, info: MemberInfo, status: MemberStatus | None) -> str:
         urls = (*info.client_urls, *info.peer_urls, *((status.endpoint,) if status else ()))

@@ -111,7 +111,7 @@ def _last_heartbeat_at(client: EtcdClient, node: str, revision: int, job: Job) -
     try:
         kv = client.get(f"{NODES_PREFIX}{node}/last_heartbeat", revision=revision, job=job)
         return datetime.fromisoformat(kv.value.decode()).timestamp() if kv is not None else None
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None
     except StoreError as error:
         if "compacted" in error.details:

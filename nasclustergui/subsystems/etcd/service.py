@@ -184,7 +184,7 @@ class EtcdService(Manager[EtcdState]):
         etcd = self._cluster.profile.etcd
         try:
             return tuple(os.path.getmtime(path) for path in (etcd.ca, etcd.cert) if path)
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return ()
 
     def store(self) -> EtcdHandle:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from enum import StrEnum
 from functools import partial
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from nasclustergui.core.actions import RowAction
 from nasclustergui.core.i18n import _
@@ -34,11 +34,10 @@ from nasclustergui.subsystems.gluster.quota.safeguards import (
 )
 from nasclustergui.subsystems.gluster.volumes import plans
 
-R = TypeVar("R")
 tab_action = partial(RowAction, needs_no_selection=True)  # Acts on the tab's volume or the pool, not on a row
 
 
-class ActionState(NamedTuple, Generic[R]):
+class ActionState[R](NamedTuple):
     """What decides whether an action in a volume's tab is available. `reading` is the tab's own data."""
 
     volume: Volume
@@ -134,7 +133,7 @@ def _why_unavailable(action: VolumeAction, state: ActionState[object], _item: No
     return disabled_reasons(state.volume, state.pool)[action]
 
 
-def why_stopped(state: ActionState[R], _item: object = None) -> str:
+def why_stopped[R](state: ActionState[R], _item: object = None) -> str:
     return "" if state.volume.status is VolumeStatus.STARTED else _("The volume is stopped.")
 
 

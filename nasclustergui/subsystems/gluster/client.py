@@ -5,7 +5,6 @@ from __future__ import annotations
 import random
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TypeVar
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result, check_result
@@ -16,8 +15,6 @@ from nasclustergui.core.threads import AdaptiveSemaphore
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.gluster.commands.changes import require_change_succeeded
 from nasclustergui.subsystems.gluster.commands.response import TIMEOUT_PATTERN, GlusterResponse
-
-T = TypeVar("T")
 
 FAULT_COOLDOWN = 20.0  # seconds for which a node that failed is tried last
 READ_ATTEMPTS = 6  # about 8 s
@@ -86,7 +83,7 @@ class GlusterClient:
         """Start the following queries on the next best node, if there is one."""
         self.prefer_node(next((other for other in self.nodes_by_preference() if other != name), name))
 
-    def query(
+    def query[T](
         self, command: Command, parse: Callable[[GlusterResponse], T], job: Job, *, preferred_node: str = ""
     ) -> tuple[T, str]:
         """Run a read-only command on one node after another, and return the first result and the node that gave it.
@@ -116,7 +113,7 @@ class GlusterClient:
                 return parsed, name
         raise self._combine_errors(errors)
 
-    def query_node(self, name: str, command: Command, parse: Callable[[GlusterResponse], T], job: Job) -> T:
+    def query_node[T](self, name: str, command: Command, parse: Callable[[GlusterResponse], T], job: Job) -> T:
         """Run a read-only command on this specific node. Raises the same errors as `query`."""
         try:
             return self._run_with_retries(
@@ -161,7 +158,7 @@ class GlusterClient:
         """
         return check_result(name, command, self._nodes[name].run(command, job))
 
-    def _run_with_retries(
+    def _run_with_retries[T](
         self, name: str, command: Command, parse: Callable[[GlusterResponse], T], job: Job, attempts: int
     ) -> T:
         """Run the command on one node, retrying with randomized backoff while another client holds the lock."""
@@ -174,7 +171,7 @@ class GlusterClient:
             job.sleep(min(MAX_RETRY_DELAY, 0.25 * 2**attempt) * random.uniform(0.5, 1.5))
         raise AssertionError("unreachable")
 
-    def _run_once(self, name: str, command: Command, parse: Callable[[GlusterResponse], T], job: Job) -> T:
+    def _run_once[T](self, name: str, command: Command, parse: Callable[[GlusterResponse], T], job: Job) -> T:
         if command.lock_name:
             with self._locking_slot.hold_slot(job):
                 result = self._nodes[name].run(command, job)

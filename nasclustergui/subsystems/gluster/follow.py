@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Sequence
-from typing import TypeVar
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
@@ -50,7 +49,6 @@ BRICK_START_TIMEOUT = 30.0  # seconds
 
 StateReader = Callable[[Job], GlusterState]
 FailureExplainer = Callable[[Sequence[NodeProgress]], str]  # Names the files that failed on these nodes.
-T = TypeVar("T")
 
 
 class TaskProgressWaiter:
@@ -190,7 +188,7 @@ class QueryErrorLog:
         """Whether the last attempt succeeded."""
         return not self._last_error
 
-    def try_query(self, work: Callable[[], T]) -> T | None:
+    def try_query[T](self, work: Callable[[], T]) -> T | None:
         """Return the result of `work`, or None if it failed with a possibly temporary error."""
         try:
             result = work()

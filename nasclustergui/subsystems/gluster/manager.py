@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import cache, partial
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result
@@ -49,7 +49,6 @@ from nasclustergui.subsystems.gluster.traffic import TrafficMonitor
 if TYPE_CHECKING:
     from nasclustergui.subsystems.gluster.performance.model import BrickProfile
 
-T = TypeVar("T")
 
 POLL_STATUS_TIMEOUT = 2.5  # seconds that a poll waits for the brick status before continuing without it
 BUSY_POOL_STATUS_TIMEOUT = 8.0  # seconds that a one-off query waits for it while no node has failed
@@ -381,7 +380,7 @@ class GlusterManager(Manager[GlusterState]):
         """Read the volumes and peers as seen by one node."""
         results: dict[Command, Result] = {}
 
-        def query(command: Command, parse: Callable[[GlusterResponse], T], node: str = "") -> tuple[T, str]:
+        def query[T](command: Command, parse: Callable[[GlusterResponse], T], node: str = "") -> tuple[T, str]:
             def keep_and_parse(response: GlusterResponse) -> T:
                 results[command] = response.result
                 return parse(response)

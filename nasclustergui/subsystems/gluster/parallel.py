@@ -5,15 +5,11 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable, Iterable, Mapping
 from contextvars import copy_context
-from typing import TypeVar
 
 from nasclustergui.core.errors import Cancelled, NasError
 
-K = TypeVar("K")
-T = TypeVar("T")
 
-
-def gather_results_or_errors(tasks: Mapping[K, Callable[[], T]]) -> dict[K, T | NasError]:
+def gather_results_or_errors[K, T](tasks: Mapping[K, Callable[[], T]]) -> dict[K, T | NasError]:
     """Run all tasks in parallel and return each one's result, or the NasError it raised.
 
     Every task must end on its own, which the timeout of its command ensures. Raises Cancelled if a task was cancelled.
@@ -45,7 +41,7 @@ def gather_results_or_errors(tasks: Mapping[K, Callable[[], T]]) -> dict[K, T | 
     return {key: results[key] for key in tasks}
 
 
-def group_by_key(pairs: Iterable[tuple[K, T]]) -> dict[K, list[T]]:
+def group_by_key[K, T](pairs: Iterable[tuple[K, T]]) -> dict[K, list[T]]:
     """Group the values by key, keeping their order."""
     groups: dict[K, list[T]] = {}
     for key, value in pairs:

@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import partial
-from typing import TypeVar
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError
@@ -20,9 +19,6 @@ from nasclustergui.subsystems.gluster.commands.misc import OptionHelp
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, rejection_error
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
-
-K = TypeVar("K")
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -45,7 +41,7 @@ class Pool:
     gluster_version_of: Callable[[str, Job], str] = lambda _node, _job: ""
     option_help: dict[str, Mapping[str, OptionHelp]] = field(default_factory=dict, compare=False)
 
-    def query(self, command: Command, parse: Callable[[GlusterResponse], T], job: Job) -> T:
+    def query[T](self, command: Command, parse: Callable[[GlusterResponse], T], job: Job) -> T:
         """Run a query on any available node and return the parsed response. Raises like `GlusterClient.query`."""
         result, _node = self.client.query(command, parse, job)
         return result
@@ -54,7 +50,7 @@ class Pool:
         """Run a read-only command on this node, whatever its exit status. Raises NodeError or Cancelled."""
         return self.nodes[node].run(command.as_side_effect_free(), job)
 
-    def query_node(self, node: str, command: Command, parse: Callable[[GlusterResponse], T], job: Job) -> T:
+    def query_node[T](self, node: str, command: Command, parse: Callable[[GlusterResponse], T], job: Job) -> T:
         """Run a read-only command on this node and return the parsed response."""
         return parse(GlusterResponse(command, self.run_on_node(node, command, job), node))
 
@@ -70,7 +66,7 @@ TaskWaiter = Callable[[Pool, Step, Job], None]
 """Waits for the operation that the step started. Raises NasError if it fails."""
 
 
-def query_in_parallel(keys: Iterable[K], query: Callable[[K], T]) -> tuple[dict[K, T], dict[K, str]]:
+def query_in_parallel[K, T](keys: Iterable[K], query: Callable[[K], T]) -> tuple[dict[K, T], dict[K, str]]:
     """Run the query for all keys in parallel. Return the results and the error messages. Raises Cancelled."""
     responses = gather_results_or_errors({key: partial(query, key) for key in keys})
     results = {key: response for key, response in responses.items() if not isinstance(response, NasError)}

@@ -12,7 +12,6 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
-from typing import TypeVar
 
 from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _
@@ -43,8 +42,6 @@ from nasclustergui.subsystems.gluster.snapshots.schedule import ScheduleStatus, 
 from nasclustergui.subsystems.gluster.snapshots.schedule_plans import peers_in_failover_order
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPoolSpace
 from nasclustergui.subsystems.gluster.thin_pools.read import read_pool_space
-
-T = TypeVar("T")
 
 
 def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mapping[type, PlanInputReader]:
@@ -126,7 +123,7 @@ def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mappi
     }
 
 
-def _require(current: T | None, message: str) -> T:
+def _require[T](current: T | None, message: str) -> T:
     """Return the value, or raise NotFound with the given message if it is None."""
     if current is None:
         raise NotFound(message)

@@ -56,7 +56,7 @@ class TrafficMonitor:
         for volume in volumes:
             try:
                 bricks = {brick.brick: brick for brick in self._read_counters(volume.name, self._job)}
-            except (NasError, Cancelled):
+            except NasError, Cancelled:
                 continue
             sampled_at = time.monotonic()
             counters[volume.name] = sampled_at, bricks

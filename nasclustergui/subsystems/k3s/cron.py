@@ -51,7 +51,7 @@ def longest_interval(schedule: str) -> float | None:
         )
         days = max(later - earlier for earlier, later in pairwise(_matching_days(*day_fields)))
         return max([days * DAY - (times[-1] - times[0]), *(later - earlier for earlier, later in pairwise(times))])
-    except (ValueError, TypeError, IndexError):
+    except ValueError, TypeError, IndexError:
         return None
 
 

@@ -81,7 +81,7 @@ def detect(node: Node, scan: NodeDaemons, job: Job) -> ServiceDetection:
         members = API_COLLECTIONS[Kind.NODE].read(client, job)
         # Kubernetes has no cluster ID, but this namespace lasts as long as the cluster.
         namespaces = API_COLLECTIONS[Kind.NAMESPACE].read(client, job)
-    except (ServiceDown, CommandFailed, CommandTimeout):  # A server that is down is still a server.
+    except ServiceDown, CommandFailed, CommandTimeout:  # A server that is down is still a server.
         return ServiceDetection(settings={"role": "server"})
     cluster_id = next((namespace.uid for namespace in namespaces if namespace.name == "kube-system"), "")
     neighbours = tuple(DetectedPeer(member.addresses, is_current_member=member.is_ready) for member in members)

@@ -205,7 +205,7 @@ class _MergedLog:
     def _stream(self, key: str, log: ContainerLog, *, client: KubernetesClient, container: Container, job: Job) -> None:
         try:
             log.follow(client, container, self._deliver_from_stream, job)
-        except (Cancelled, CommandTimeout):
+        except Cancelled, CommandTimeout:
             pass
         except NasError as error:
             self._notify(log.pod.name, str(error))

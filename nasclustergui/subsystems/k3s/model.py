@@ -9,16 +9,13 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
 from functools import cached_property
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 from urllib.parse import quote
 
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.k3s.selectors import Placement, Selector, Taint
-
-K = TypeVar("K")
-T = TypeVar("T")
 
 
 class Kind(StrEnum):
@@ -692,7 +689,7 @@ def application_name(labels: Mapping[str, str]) -> str:
     return labels.get("app.kubernetes.io/name") or labels.get("k8s-app", "")
 
 
-def group_by(items: Iterable[T], key: Callable[[T], K]) -> dict[K, list[T]]:
+def group_by[T, K](items: Iterable[T], key: Callable[[T], K]) -> dict[K, list[T]]:
     groups: dict[K, list[T]] = {}
     for item in items:
         groups.setdefault(key(item), []).append(item)

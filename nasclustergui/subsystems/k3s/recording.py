@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 from enum import StrEnum
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from nasclustergui.core.clock import note_response_timestamp
 from nasclustergui.core.codec import from_json_data
@@ -19,8 +19,6 @@ from nasclustergui.subsystems.k3s.model import ObjectRef
 if TYPE_CHECKING:
     from nasclustergui.recording.playback import Playback
     from nasclustergui.recording.recorder import Recorder
-
-T = TypeVar("T")
 
 
 class RecordedDetailKind(StrEnum):
@@ -36,7 +34,7 @@ def record_detail(recorder: Recorder, source: RecordedDetailKind, ref: ObjectRef
     recorder.record_answer(source, ref.key, hash(body), lambda: body)
 
 
-def read_recorded_detail(playback: Playback, source: RecordedDetailKind, ref: ObjectRef, value_type: type[T]) -> T:
+def read_recorded_detail[T](playback: Playback, source: RecordedDetailKind, ref: ObjectRef, value_type: type[T]) -> T:
     """Return the detail at the playback position. Raises NotRecorded."""
     answer = playback.latest_answer(source, ref.key)
     if answer is None:

@@ -39,7 +39,7 @@ class Requirement:
                 return value is None
         try:
             difference = int(value or "") - int(self.values[0])
-        except (ValueError, IndexError):
+        except ValueError, IndexError:
             return False
         return difference > 0 if self.operator is SelectorOperator.GREATER else difference < 0
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Annotated, Any, TypeVar
+from typing import TYPE_CHECKING, Annotated, Any
 
 from nasclustergui.core.check import Check
 from nasclustergui.core.check_args import JSON
@@ -29,10 +29,8 @@ from nasclustergui.subsystems.monitoring.model import (
 if TYPE_CHECKING:
     from nasclustergui.remote.ssh.node import SshNode
 
-T = TypeVar("T")
 
-
-def _get(node: SshNode, component: str, path: str, job: Job, parse: Callable[[Any], T]) -> T:
+def _get[T](node: SshNode, component: str, path: str, job: Job, parse: Callable[[Any], T]) -> T:
     return api.parse_response(node.name, NodeHttpClient(node, PORTS[component]).request(path, job), parse)
 
 

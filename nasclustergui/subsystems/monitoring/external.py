@@ -6,7 +6,7 @@ import math
 import time
 from collections.abc import Callable, Mapping
 from http import HTTPStatus
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from nasclustergui.core.errors import CommandFailed, NasError
 from nasclustergui.core.i18n import _
@@ -19,8 +19,6 @@ from nasclustergui.subsystems.monitoring import parse as api
 from nasclustergui.subsystems.monitoring.labels import node_of
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 from nasclustergui.subsystems.monitoring.model import Alert, ScrapeTarget
-
-T = TypeVar("T")
 
 
 class ExternalSnapshot(NamedTuple):
@@ -40,7 +38,7 @@ class ExternalPrometheus:
         self._snapshot = ExternalSnapshot()
         self._read_at = -math.inf
 
-    def get(
+    def get[T](
         self,
         path: str,
         job: Job,
@@ -82,7 +80,7 @@ class ExternalPrometheus:
             self._read_at = time.monotonic()
         return self._snapshot
 
-    def _read_list(
+    def _read_list[T](
         self, path: str, key: str, parse: Callable[[Any, Mapping[str, str], str], tuple[T, ...]], job: Job
     ) -> tuple[T, ...]:
         """Read the entries about this cluster's nodes. A server that only answers queries has none."""

@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
 from itertools import chain
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result
@@ -76,7 +76,6 @@ if TYPE_CHECKING:
     from nasclustergui.subsystems.monitoring.query_results import PromqlResult
     from nasclustergui.subsystems.monitoring.report.model import Report
 
-T = TypeVar("T")
 POLL_INTERVAL = 15.0  # Seconds between two readings of a node
 IDLE_POLL_INTERVAL = 60.0  # The same, for a node on which no monitoring component is running or managed
 MAX_POINTS = 10_000  # Per series and query; Prometheus rejects more than 11,000
@@ -490,7 +489,7 @@ class MonitoringManager(Manager[MonitoringState]):
             ),
         )
 
-    def _get(
+    def _get[T](
         self,
         node: str,
         path: str,

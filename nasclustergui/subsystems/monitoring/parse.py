@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from nasclustergui.core.clock import parse_timestamp
 from nasclustergui.core.errors import UnexpectedOutput
@@ -32,7 +32,6 @@ if TYPE_CHECKING:
 
     from nasclustergui.core.series import TimeArray
 
-T = TypeVar("T")
 FEDERATION_PATH = "/federate"
 START_SILENCE_MARK = "[planned outage]"  # Ends the comment of the brief silence for a start of the cluster
 SILENCE_MARK_PREFIX = "nascluster "  # Precedes the ID in the comment of a silence that the application created
@@ -53,7 +52,7 @@ class QuerySeries(NamedTuple):
         return self.labels.get("__name__", "") + (f"{{{rest}}}" if rest else "")
 
 
-def parse_response(node: str, response: bytes, parse: Callable[[Any], T], *, envelope: bool = True) -> T:
+def parse_response[T](node: str, response: bytes, parse: Callable[[Any], T], *, envelope: bool = True) -> T:
     """Decode a JSON response and pass it to `parse`; with `envelope`, pass only its "data" member.
 
     Raises UnexpectedOutput if the response is malformed.

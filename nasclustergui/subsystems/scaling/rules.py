@@ -68,7 +68,8 @@ def parse_decision(record: Mapping[str, Any]) -> ScalingDecision:
     """Parse a decision as the engine wrote it. Raises the same errors as `reason_text`."""
     record_keys = {"replicas_before": "before", "replicas_after": "after"}
     fields = {name: record[record_keys.get(name, name)] for name in ScalingDecision._fields if name != "reason"}
-    return ScalingDecision(**fields | {"reason": reason_text(record), "error": error_text(record["error"])})
+    fields.update(reason=reason_text(record), error=error_text(record["error"]))
+    return ScalingDecision(**fields)
 
 
 def error_text(error: str) -> str:

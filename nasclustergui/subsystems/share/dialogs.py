@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Generic, TypeVar
 
 from PySide6.QtCore import QSize
 
@@ -15,10 +14,8 @@ from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.plans.state_form import StateForm
 
-F = TypeVar("F")
 
-
-class FactsForm(StateForm[ShareState], Generic[F]):
+class FactsForm[F](StateForm[ShareState]):
     """Subclasses call `build_form` and `read_facts`, and plan from `require_facts`."""
 
     def __init__(self, context: ShareDialogContext, title: str, description: str) -> None:

@@ -6,7 +6,7 @@ import json
 import re
 from collections.abc import Callable
 from functools import cache, partial
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError
@@ -21,7 +21,6 @@ from nasclustergui.subsystems.share.parse.config import NodeConfig, parse_config
 from nasclustergui.subsystems.share.parse.failure import failure_text
 from nasclustergui.subsystems.share.parse.sessions import parse_sessions
 
-T = TypeVar("T")
 Part = Literal["status", "config", "config-and-bricks", "sessions"]
 
 # Seconds for each tool on a node. A poll runs three in a row, and the window gives up after 20 s.
@@ -45,7 +44,7 @@ def node_script(part: Part) -> str:
     return bundle_script(script, {name: _DOCSTRING.sub("", source) for name, source in modules.items()})
 
 
-def query_node(
+def query_node[T](
     node: Node,
     part: Part,
     parse: Callable[[Any], T],

@@ -4,16 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import wraps
-from typing import TypeVar
 
 from nasclustergui.core.i18n import language
 from nasclustergui.core.unchanged import LastResultCache
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 
-T = TypeVar("T")
 
-
-def cached_per_share(derive: Callable[[ShareState, SmbShare], T]) -> Callable[[ShareState, SmbShare], T]:
+def cached_per_share[T](derive: Callable[[ShareState, SmbShare], T]) -> Callable[[ShareState, SmbShare], T]:
     """Wrap a pure function that uses only the share and the state's `nodes` and `ctdb`. Do not modify its result."""
     cache = LastResultCache[dict[str, tuple[SmbShare, T]]]()
 

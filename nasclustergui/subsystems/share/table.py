@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Generic, TypeVar
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
@@ -18,11 +17,10 @@ from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column, build_rows, with_stale_status
 
-T = TypeVar("T")
 ShareDialogContext = DialogContext[ShareState, ShareManager]
 
 
-class ShareStateTable(ActionTable, Generic[T]):
+class ShareStateTable[T](ActionTable):
     """Lists one kind of item of the state. `title` is its accessible name, marked with `N_`."""
 
     tab: str

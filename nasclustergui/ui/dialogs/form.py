@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple
 
 from PySide6.QtCore import QEvent, QSize, Signal
 from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit, QPlainTextEdit, QRadioButton, QSpinBox, QWidget
@@ -21,8 +21,6 @@ from nasclustergui.ui.widgets.install_button import InstallButton
 from nasclustergui.ui.widgets.layout import LayoutItem
 from nasclustergui.ui.widgets.parts import Field, Label, col, row, stretched
 
-S = TypeVar("S")  # The subsystem's state
-H = TypeVar("H")  # What background queries are called with, usually the subsystem's manager
 _CHANGE_SIGNALS = {
     QLineEdit: "textChanged",
     QPlainTextEdit: "textChanged",
@@ -33,7 +31,7 @@ _CHANGE_SIGNALS = {
 }
 
 
-class DialogContext(NamedTuple, Generic[S, H]):
+class DialogContext[S, H](NamedTuple):
     """What a dialog is opened with: the latest state, the profile, its parent, and a reader for background queries."""
 
     state: S

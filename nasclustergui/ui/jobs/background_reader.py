@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QObject, Signal
 
@@ -15,11 +15,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.ui.jobs.poller import READ_TIMEOUT_MS, Poller
 from nasclustergui.ui.jobs.runner import JobRunner
 
-T = TypeVar("T")
-H = TypeVar("H")
 
-
-class BackgroundReader(QObject, Generic[H]):
+class BackgroundReader[H](QObject):
     """Runs background queries for one page. It lives in the GUI thread.
 
     `H` is the handle that each query receives in its worker thread, usually a subsystem's manager.
@@ -45,7 +42,7 @@ class BackgroundReader(QObject, Generic[H]):
         """The arguments that it was created with, for deriving a reader with another handle."""
         return self._jobs, self._get_handle
 
-    def read(
+    def read[T](
         self,
         owner: QObject,
         work: Callable[[H, Job], T],
@@ -83,7 +80,7 @@ class BackgroundReader(QObject, Generic[H]):
         return Poller(jobs, read, interval_ms, name=name, deadline_ms=timeout_ms, parent=owner)
 
 
-class LatestQuery(Generic[H]):
+class LatestQuery[H]:
     """Runs the queries of one widget through a `BackgroundReader`, and delivers only the answer to the latest."""
 
     def __init__(self, reader: BackgroundReader[H], owner: QObject) -> None:
@@ -92,7 +89,7 @@ class LatestQuery(Generic[H]):
         self._job: Job | None = None
         self._number = 0
 
-    def start(
+    def start[T](
         self, work: Callable[[H, Job], T], on_done: Callable[[T], object], on_failed: Callable[[NasError], object]
     ) -> None:
         self.cancel()

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
-from typing import TypeVar
 
 from PySide6.QtCore import QObject
 from PySide6.QtWidgets import QWidget
@@ -27,8 +26,6 @@ from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.content_stack import ContentStack
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
 from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, col
-
-W = TypeVar("W", bound=QWidget)
 
 
 class RowPane(DetailsPane):
@@ -211,7 +208,7 @@ class RowDetails(QObject):
             self.refresh()
 
 
-def _ancestors(widget: QWidget, kind: type[W]) -> Iterator[W]:
+def _ancestors[W: QWidget](widget: QWidget, kind: type[W]) -> Iterator[W]:
     parent = widget.parentWidget()
     while parent is not None:
         if isinstance(parent, kind):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Generic, Protocol, TypedDict, TypeVar, Unpack
+from typing import TYPE_CHECKING, Any, Protocol, TypedDict, Unpack
 
 from PySide6.QtCore import QObject, Qt, Signal, SignalInstance
 from PySide6.QtGui import QHideEvent, QShowEvent
@@ -28,7 +28,6 @@ from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.widgets.buttons import Button, button
 from nasclustergui.ui.widgets.content_stack import ContentStack
 
-T = TypeVar("T")
 DATED_AFTER = 60.0  # Seconds; during playback, an older result is labelled with its time
 # The polling interval for reads that are slow or take locks. It is one day, so in practice they run only when the
 # section is shown, after a change, and on request.
@@ -106,7 +105,7 @@ class Section(TabContent):
 
     # ---- Helpers for subclasses
 
-    def add_polled_query(
+    def add_polled_query[T](
         self,
         work: Callable[[Any, Job], T],
         on_updated: Callable[[], object],
@@ -185,12 +184,12 @@ class Section(TabContent):
         """Build a row's context menu from entries or buttons and "Copy row". Destructive entries come last."""
         return build_row_menu(self.tree, [entries])
 
-    def selected_item(self, kind: type[T]) -> T | None:
+    def selected_item[T](self, kind: type[T]) -> T | None:
         """Return the data of the current row, if it is of this type."""
         return self.tree.current_item(kind)
 
 
-class PolledQuery(QObject, Generic[T]):
+class PolledQuery[T](QObject):
     """A query that a section polls in the background.
 
     Attributes:

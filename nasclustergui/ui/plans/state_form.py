@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from PySide6.QtCore import QSize
 
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.plans.form import PlanForm
 
-S = TypeVar("S")
 
-
-class StateForm(PlanForm, Generic[S]):
+class StateForm[S](PlanForm):
     """A form that plans from the state with which it was opened."""
 
     def __init__(self, context: DialogContext[S, Any], title: str, description: str, size: QSize) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, Generic, NamedTuple, TypeVar, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
@@ -12,8 +12,6 @@ from nasclustergui.core.text import printable
 from nasclustergui.core.units import DASH, NBSP, format_count, format_duration, format_percent, format_size, short_time
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row, cell_text
 from nasclustergui.ui.theme.states import STATE_SORT_RANK, DisplayState
-
-T = TypeVar("T")
 
 STRETCH = -1  # The width of a column that takes the remaining space
 
@@ -55,7 +53,7 @@ _CELL_KINDS = {
 }
 
 
-class Column(NamedTuple, Generic[T]):
+class Column[T](NamedTuple):
     """Defines how one column presents an item.
 
     Attributes:
@@ -145,7 +143,7 @@ def _printable_with_units(text: str) -> str:
     return NBSP.join(map(printable, text.split(NBSP)))
 
 
-def with_stale_status(columns: Sequence[Column[T]]) -> list[Column[T]]:
+def with_stale_status[T](columns: Sequence[Column[T]]) -> list[Column[T]]:
     """Return the columns with "Stale" in place of each status."""
     badge = Cell(_("Stale"), CellKind.STATE, state=DisplayState.STALE)
     return [
@@ -164,7 +162,7 @@ def tree_arguments(columns: Sequence[Column[Any]]) -> dict[str, Any]:
     }
 
 
-def build_rows(
+def build_rows[T](
     columns: Sequence[Column[T]],
     items: Sequence[T],
     key: Callable[[T], str],
@@ -185,7 +183,7 @@ def build_rows(
     ]
 
 
-def build_text_rows(columns: Sequence[Column[T]], items: Sequence[T]) -> list[tuple[str, ...]]:
+def build_text_rows[T](columns: Sequence[Column[T]], items: Sequence[T]) -> list[tuple[str, ...]]:
     """Return the header and one line per item, for `console.table.show_table`."""
     titles = tuple(column.title for column in columns)
     return [titles, *(tuple(column.text(item) for column in columns) for item in items)]

@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Generic, TypeVar
 
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column, build_rows, with_stale_status
 
-T = TypeVar("T")
 
-
-class RowCache(Generic[T]):
+class RowCache[T]:
     """Returns the same `Row` for an equal item, which a `Tree` skips."""
 
     def __init__(self, columns: Sequence[Column[T]], key: Callable[[T], str]) -> None:
@@ -41,7 +38,7 @@ class RowCache(Generic[T]):
         return [row for row, _inputs in rows.values()]
 
 
-def _evaluated(column: Column[T], item: T) -> Column[T]:
+def _evaluated[T](column: Column[T], item: T) -> Column[T]:
     """Return the column with the item's value fixed, since a cell and its sort value ask for that up to four times."""
     value = column.value(item)
     return column._replace(value=lambda _item: value)

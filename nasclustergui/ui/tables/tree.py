@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from PySide6.QtCore import (
     QDeadlineTimer,
@@ -54,7 +54,6 @@ _MIN_VISIBLE_ROWS = 2
 _MEASURE_DELAY_MS = 400  # For tables with more rows than that
 _MEASURE_INTERVAL_MS = 2000  # Frequent updates of such a table are measured at most this often
 _SelectionMode = QAbstractItemView.SelectionMode
-_Item = TypeVar("_Item")
 
 
 class Tree(QTreeView):
@@ -222,7 +221,7 @@ class Tree(QTreeView):
         """Return the row that has the keyboard focus."""
         return self._model.row(self.currentIndex())
 
-    def current_item(self, kind: type[_Item]) -> _Item | None:
+    def current_item[Item](self, kind: type[Item]) -> Item | None:
         """Return the data of the current row, if it is of this type."""
         row = self.current_row()
         return row.data if row is not None and isinstance(row.data, kind) else None

@@ -259,8 +259,7 @@ def system_theme() -> str:
     """Return the theme that the desktop prefers, or "light" if Qt does not report one."""
     hints = QApplication.styleHints()
     dark = hints.colorScheme() == Qt.ColorScheme.Dark
-    accessibility = getattr(hints, "accessibility", None)  # Since Qt 6.10
-    contrast = accessibility is not None and accessibility().contrastPreference() == Qt.ContrastPreference.HighContrast
+    contrast = hints.accessibility().contrastPreference() == Qt.ContrastPreference.HighContrast
     return ("contrast-" if contrast else "") + ("dark" if dark else "light")
 
 

@@ -1,4 +1,4 @@
-"""No Qt type is left for an importing thread to create, and its classes fit into Shiboken's table of types."""
+"""No Qt type is left for an importing thread to create."""
 
 from __future__ import annotations
 
@@ -6,11 +6,6 @@ import subprocess
 import sys
 
 import pytest
-from PySide6.QtCore import QObject
-
-from nasclustergui.ui import pyside_types
-from tests.gui.all_dialogs import import_application
-from tests.support.classes import with_subclasses
 
 SCRIPT = """
 import threading
@@ -31,13 +26,3 @@ with patch.object(threading.Thread, "start", lambda _thread: print(missing_types
 def test_types_exist_before_the_plotting_library_is_imported() -> None:
     result = subprocess.run((sys.executable, "-c", SCRIPT), capture_output=True, text=True, check=True)
     assert result.stdout.split() == ["True", "[]"]
-
-
-@pytest.mark.extended
-def test_all_classes_fit_into_the_reserved_room() -> None:
-    pyside_types.prepare_for_background_imports()
-    import_application()
-    modules = [kind.__module__ for kind in with_subclasses(QObject.__base__)]
-    assert pyside_types.__name__ not in modules, "The placeholders still take up the room"
-    needed = sum(module.startswith(("nasclustergui.", "pyqtgraph.")) for module in modules)
-    assert 0 < needed < pyside_types.RESERVED_SUBCLASSES

@@ -61,7 +61,7 @@ def build_from_examples(kind: type[QDialog], window: QWidget, jobs: IdleJobs) ->
     """Return None for a form that needs arguments which fit together. It shares its base class with the others."""
     try:
         return all_dialogs.build_with_examples(kind, window, jobs)
-    except (AssertionError, NasError, LookupError, StopIteration):
+    except AssertionError, NasError, LookupError, StopIteration:
         return None
 
 

@@ -82,7 +82,7 @@ class Guest:
         try:
             pid = int(self._pid_file.read_text())
             is_this_guest = bytes(self._pid_file) in Path(f"/proc/{pid}/cmdline").read_bytes()
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return None
         return Process.of(pid) if is_this_guest else None
 

@@ -84,5 +84,5 @@ def test_package_list_matches_run_script() -> None:
     found = re.search(r'^app_packages="([^"]*)"', (ROOT / "run").read_text("utf-8"), re.M)
     assert found is not None
     debians = {line.split()[1] for line in LIBRARIES.splitlines() if line and "wayland" not in line}
-    assert set(found[1].split()) - debians == {"python3-venv", "xvfb"}
+    assert set(found[1].split()) - debians == {"xvfb"}
     assert debians <= set(found[1].split())

@@ -124,7 +124,7 @@ def is_accepted(client: Connect, issuer: str, folder: Path, *, profile_ca: str =
     with server(example_authority(issuer), folder, host) as port:
         try:
             client(port, str(ca_file) if profile_ca else "")
-        except (NasError, RpcFailed, ssl.SSLCertVerificationError):
+        except NasError, RpcFailed, ssl.SSLCertVerificationError:
             return False
     return True
 

@@ -1,10 +1,8 @@
 """The checks of the macOS packages, tested on small generated files."""
 
-import _ctypes
 import hashlib
 import json
 import plistlib
-import runpy
 import struct
 import sys
 import zipfile
@@ -211,15 +209,6 @@ def test_parts_of_the_certificate_store_are_checked(tmp_path: Path, missing: str
     write(tmp_path, {f"lib-dynload/{name}.so": b"" for name in set(checks.STORE_EXTENSIONS) - {missing}})
     found = checks.certificate_store_problems(tmp_path / "python.zip", tmp_path)
     assert [line.split()[0] for line in found] == missing.split()
-
-
-def test_system_libraries_are_found_in_the_linker_cache(monkeypatch: pytest.MonkeyPatch) -> None:
-    cached = {"/System/Library/Frameworks/Security.framework/Security"}
-    monkeypatch.setattr(_ctypes, "_dyld_shared_cache_contains_path", cached.__contains__, raising=False)
-    dyld_find = runpy.run_path(str(app.HERE / "library" / "ctypes" / "macholib" / "dyld.py"))["dyld_find"]
-    assert {dyld_find("Security.framework/Security")} == cached
-    with pytest.raises(ValueError, match="was not found"):  # `find_library` then tries the next name.
-        dyld_find("libSecurity.dylib")
 
 
 class AppleTools:

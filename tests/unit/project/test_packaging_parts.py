@@ -1,5 +1,6 @@
 """What the Windows and macOS packages share: pinned dependencies, trimming and icons."""
 
+import re
 import struct
 import subprocess
 import sys
@@ -75,7 +76,22 @@ def test_every_dependency_is_pinned_by_hash() -> None:
         entries = [entry for entry in file.read_text().split("\n") if "==" in entry]
         assert entries, file
         assert all(entry.endswith("\\") for entry in entries), file  # Its hashes follow.
-    assert all(len(digest) == 64 and "=" in package for package, digest in parts.LIBRARY.items())
+
+
+@pytest.mark.parametrize("name", ["bundle/library.lock", "linux/python.lock"])
+def test_python_is_pinned_by_hash(name: str) -> None:
+    _comments, packages = (ROOT / "packaging" / name).read_text().split("@EXPLICIT\n")
+    assert f"/python-{parts.PYTHON}." in packages
+    assert all(re.fullmatch(r"https://\S+/conda-forge/\S+#[0-9a-f]{64}", line) for line in packages.splitlines())
+
+
+def test_standard_library_matches_the_binaries() -> None:
+    (version,) = re.findall(r"CPython (\d+\.\d+\.\d+)", (parts.HERE / "python.txt").read_text())
+    assert f"/python-{version}-" in (parts.HERE / "library.lock").read_text()
+
+
+def test_packages_ship_the_python_of_the_checkout() -> None:
+    assert (ROOT / ".python-version").read_text().strip() == parts.PYTHON
 
 
 def test_version_matches_application() -> None:
@@ -109,6 +125,7 @@ def test_unused_qt_modules_are_removed(tmp_path: Path) -> None:
 
 
 ALL_OF_QT = """
+import re
 import sys
 import pyqtgraph
 import nasclustergui.window.cluster_opener

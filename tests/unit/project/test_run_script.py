@@ -64,8 +64,6 @@ class Checkout:
         (root / "tests" / "lab").mkdir(parents=True)
         (root / "tests" / "lab" / "__main__.py").write_text(LAB)
         shutil.copy(SCRIPT, root / "run")
-        script = (root / "run").read_text("utf-8")
-        (root / "run").write_text(script.replace("/usr/bin/python3", f"{self.tools}/own"), "utf-8")
         self.tools.mkdir()
         self.tool("dpkg-query", '#!/bin/sh\nshift 2\nfor name; do echo "ii :$name:"; done\n')
         self.tool("apt-get", f"#!/bin/sh\ntouch {root}/apt.log\nexit 1\n")
@@ -159,6 +157,29 @@ def test_new_packages_are_installed_with_the_existing_python(checkout: Checkout)
     checkout.tool("../.venv/bin/python", PYTHON)
     checkout.set_requirements("# two")
     assert checkout.run("lab") == f"{checkout.root}/.venv.d/2\n"
+
+
+def test_versioned_python_is_used_if_the_default_is_too_old(checkout: Checkout) -> None:
+    checkout.tool("python3", OTHER_PYTHON)
+    checkout.tool("python3.14", OTHER_PYTHON)
+    checkout.tool("python3.15", PYTHON)
+    assert checkout.run("lab") == f"{checkout.root}/.venv.d/1\n"
+
+
+def test_environment_with_a_python_that_is_too_old_is_replaced(checkout: Checkout) -> None:
+    checkout.run("lab")
+    (checkout.venv / "bin" / "python").unlink()
+    checkout.tool("../.venv/bin/python", OTHER_PYTHON)
+    assert checkout.run("lab") == f"{checkout.root}/.venv.d/2\n"
+
+
+def test_missing_python_is_named(checkout: Checkout) -> None:
+    for name in ("python3", "python3.14", "python3.15"):
+        checkout.tool(name, OTHER_PYTHON)
+    process = checkout.start("lab")
+    _, errors = process.communicate(timeout=TIMEOUT)
+    assert process.returncode == 1
+    assert "Python 3.14 or newer is needed" in errors
 
 
 def test_only_an_explicit_python_replaces_a_working_one(checkout: Checkout) -> None:

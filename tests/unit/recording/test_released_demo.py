@@ -34,7 +34,7 @@ def recording(request: pytest.FixtureRequest, tmp_path: Path) -> Path:
     demo = f"{RELEASES[request.param]}:resources/demo/office.nasrec"
     try:
         shown = subprocess.run(("git", "show", demo), cwd=Path(__file__).parent, capture_output=True, check=True)
-    except (subprocess.CalledProcessError, FileNotFoundError):
+    except subprocess.CalledProcessError, FileNotFoundError:
         pytest.skip("the repository lacks the earlier release")
     path = tmp_path / "office.nasrec"
     path.write_bytes(shown.stdout)

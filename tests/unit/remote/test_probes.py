@@ -13,6 +13,7 @@ import threading
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, suppress
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -51,8 +52,8 @@ def from_workstation(kind: str, arguments: dict[str, object], timeout: float = P
     return probe_from_workstation([Probe(kind, "x", arguments)], timeout)[0]
 
 
-def run_locally(command: Command, _job: Job) -> Result:
-    done = subprocess.run((sys.executable, *command.argv[1:]), input=command.stdin, capture_output=True, check=False)
+def run_locally(command: Command, _job: Job, python: str = sys.executable) -> Result:
+    done = subprocess.run((python, *command.argv[1:]), input=command.stdin, capture_output=True, check=False)
     return Result(done.returncode, done.stdout.decode(), done.stderr.decode())
 
 
@@ -198,6 +199,7 @@ def test_settings_of_all_shares_are_read_with_one_testparm(tmp_path: Path, monke
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     arguments = ({"share": name, "checks_path": True, "checks_accounts": True} for name in ("team", "closed", "gone"))
     probes = [Probe("smb_settings.admit_clients", "x", each, site=ProbeSite.NODE) for each in arguments]
-    observations = probe_from_node(SimpleNamespace(name="node1", run=run_locally), probes, PATIENT, Job("x"))
+    run = partial(run_locally, python="/usr/bin/python3")  # Portable builds of Python lack `os.memfd_create`.
+    observations = probe_from_node(SimpleNamespace(name="node1", run=run), probes, PATIENT, Job("x"))
     assert [seen.detail for seen in observations] == ["", "The share is not available", "Samba has no such share"]
     assert (tmp_path / "testparm.log").read_text() == "run\n"

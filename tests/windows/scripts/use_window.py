@@ -9,7 +9,6 @@ import time
 import traceback
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 from PySide6.QtCore import QEvent, QEventLoop, Qt, QTimer
 from PySide6.QtGui import QKeyEvent
@@ -26,8 +25,6 @@ from nasclustergui.window.credential_prompts import CredentialDialog
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.workspace import Workspace
 
-T = TypeVar("T")
-W = TypeVar("W", bound=QWidget)
 WAIT_TIMEOUT = 240.0  # seconds; only a failing test waits this long
 PROFILE, PASSWORD, SCREENSHOTS = sys.argv[1:]
 
@@ -38,7 +35,7 @@ def pause() -> None:
     loop.exec()
 
 
-def wait(until: Callable[[], T | None], what: str) -> T:
+def wait[T](until: Callable[[], T | None], what: str) -> T:
     """Run the event loop and answer password prompts until there is a result."""
     deadline = time.monotonic() + WAIT_TIMEOUT
     while not (result := until()):
@@ -52,7 +49,7 @@ def wait(until: Callable[[], T | None], what: str) -> T:
     return result
 
 
-def find_window(kind: type[W]) -> W | None:
+def find_window[W: QWidget](kind: type[W]) -> W | None:
     return next((each for each in QApplication.topLevelWidgets() if isinstance(each, kind) and each.isVisible()), None)
 
 

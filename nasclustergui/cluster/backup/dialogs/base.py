@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import ExitStack
 from functools import partial
-from typing import TypeVar
 
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QWidget
@@ -25,7 +24,6 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Banner, as_widget, button, col
 
-T = TypeVar("T")
 # Called in a worker thread. It puts the session's `close` on the stack.
 Planner = Callable[[ExitStack, Job], tuple[Session, Plan]]
 
@@ -100,7 +98,7 @@ class SelfRunningDialog(FormDialog):
 
         self._start(job, partial(session.executor.run, plan, typed_confirmation=dialog.typed_confirmation), on_done)
 
-    def _start(self, job: Job, work: Callable[[Job], T], on_done: Callable[[T], None]) -> None:
+    def _start[T](self, job: Job, work: Callable[[Job], T], on_done: Callable[[T], None]) -> None:
         self._set_job(job)
         self.cancel_button.set_text(_("Cancel"))
         self.show_message(DisplayState.BUSY, job.title)

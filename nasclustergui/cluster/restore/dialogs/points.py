@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import TypeVar
 
 from PySide6.QtCore import QObject, Signal
 
@@ -15,8 +14,6 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.backup.model import JobStatus
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-
-T = TypeVar("T")
 
 
 class QueryGroup(QObject):
@@ -31,7 +28,7 @@ class QueryGroup(QObject):
     def is_busy(self) -> bool:
         return bool(self._pending)
 
-    def start(
+    def start[T](
         self,
         work: Callable[[RestoreReader, Job], T],
         on_done: Callable[[T], object],
@@ -49,7 +46,7 @@ class QueryGroup(QObject):
         while self._pending:
             self._pending.popitem()[1].cancel()
 
-    def _deliver(self, key: object, callback: Callable[[T], object], value: T) -> None:
+    def _deliver[T](self, key: object, callback: Callable[[T], object], value: T) -> None:
         if self._pending.pop(key, None):
             callback(value)
 

@@ -6,7 +6,6 @@ from argparse import Namespace
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
-from typing import TypeVar
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
@@ -25,8 +24,6 @@ from nasclustergui.subsystems.backup.plans.jobs import plan_attach_repository, p
 from nasclustergui.subsystems.backup.schedule import with_rule
 from nasclustergui.subsystems.backup.targets import parse_target, target_address, target_user
 from nasclustergui.subsystems.backup.validation import cluster_time_zone, default_job, with_nodes
-
-T = TypeVar("T")
 
 
 def creation_plan(
@@ -60,7 +57,7 @@ def edit_plan(
     return plan_edit_job(state, job, stored, entered, session.profile.name, sample=_sample(session, job)), job
 
 
-def _given(value: T | None, current: T) -> T:
+def _given[T](value: T | None, current: T) -> T:
     return current if value is None else value
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping
-from typing import Generic, TypeVar
 
 from PySide6.QtWidgets import QCheckBox, QLineEdit
 
@@ -23,12 +22,10 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, as_widget, col, combo
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
-T = TypeVar("T")
-S = TypeVar("S", bound=RunSchedule)
 _ROW_HEIGHT = 24
 
 
-class CheckList(FormScrollArea, Generic[T]):
+class CheckList[T](FormScrollArea):
     """A check box for each item. It scrolls if there are more than `rows`."""
 
     def __init__(
@@ -45,7 +42,7 @@ class CheckList(FormScrollArea, Generic[T]):
         return tuple(item for item, box in self.boxes.items() if box.isChecked())
 
 
-class ScheduleFields(Generic[S]):
+class ScheduleFields[S: RunSchedule]:
     """Adds a frequency and a time of day to a form, which shows `fields`."""
 
     def __init__(self, form: FormDialog, name: str, title: str, schedule: S, default_zone: str) -> None:

@@ -25,7 +25,7 @@ def parse_followers(node: str, text: str) -> tuple[ServiceFollower, ...]:
         try:
             data = {**json.loads(report or "{}"), "balancer": balancer, "node": node, "settings": json.loads(settings)}
             followers.append(from_json_data(ServiceFollower, data))
-        except (ValueError, TypeError, KeyError, AttributeError):
+        except ValueError, TypeError, KeyError, AttributeError:
             followers.append(ServiceFollower(balancer, node))
     return tuple(followers)
 

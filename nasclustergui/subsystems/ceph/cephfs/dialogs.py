@@ -6,7 +6,6 @@ import re
 from collections.abc import Mapping
 from datetime import datetime
 from functools import partial
-from typing import TypeVar
 
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QSpinBox, QWidget
 
@@ -33,8 +32,6 @@ from nasclustergui.subsystems.ceph.pools.model import MAX_PG_COUNT, MAX_REPLICAS
 from nasclustergui.subsystems.ceph.validation import format_exact_size, parse_quota
 from nasclustergui.ui.widgets.check_box_grid import check_box_grid
 from nasclustergui.ui.widgets.parts import as_widget, combo, side_by_side
-
-T = TypeVar("T")
 
 _WANTED_STANDBYS = 2  # One for the new file system, and one to replace it
 
@@ -163,7 +160,7 @@ class EditFileSystemDialog(CephForm):
         return plans.plan_change_file_system(self._state, old.name, changes, self._cluster_name)
 
 
-def _if_changed(new: T, old: T) -> T | None:
+def _if_changed[T](new: T, old: T) -> T | None:
     return None if new == old else new
 
 

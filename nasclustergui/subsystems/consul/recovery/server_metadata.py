@@ -51,6 +51,6 @@ def parse_server_metadata(path: str, content: str, *, now: int, max_age: str) ->
     max_seconds = sum(float(number) * _UNIT_SECONDS[unit] for number, unit in parts)
     try:
         age = now - int(json.loads(content)["last_seen_unix"])
-    except (ValueError, LookupError, TypeError, OverflowError):
+    except ValueError, LookupError, TypeError, OverflowError:
         age = None
     return ServerMetadata(path, age, max_seconds)

@@ -241,7 +241,7 @@ def _quantity_parser(kind: str, expected: str, pattern: str = ".+") -> Callable[
             raise ValueError(expected)
         try:
             VALUE_KINDS[kind].parse(re.fullmatch(pattern, text)[0])  # type: ignore[index]
-        except (ValueError, TypeError, OverflowError, InvalidInput):
+        except ValueError, TypeError, OverflowError, InvalidInput:
             raise ValueError(expected) from None
         return text
 
@@ -286,7 +286,7 @@ def _expand_ports(value: Any) -> Iterator[dict[str, Any]]:
     host = front.rpartition(":")[2]
     try:
         published = parse_ports(f"{host}:{target}" if host else target)
-    except (ValueError, KeyError, InvalidInput):
+    except ValueError, KeyError, InvalidInput:
         raise ValueError(N_("a port such as 8080:80")) from None
     return (port._asdict() for port in published)
 

@@ -92,7 +92,7 @@ def load_stack_source(cluster: str, stack: str) -> StackSource | None:
         texts = (*source.files, *source.variables, *source.variables.values(), *source.secret_variables)
         if not source.files or not all(isinstance(text, str) for text in texts):
             raise TypeError(stored)
-    except (ValueError, TypeError, KeyError, RecursionError):
+    except ValueError, TypeError, KeyError, RecursionError:
         text = _("The saved source of the stack, {file}, is corrupt.").format(file=path)
         raise InvalidInput(text, field="file", hint=_("Deploy the stack from its file once.")) from None
     return source

@@ -45,7 +45,7 @@ def read_metadata(node: Node, configured_paths: Iterable[str], job: Job) -> tupl
         try:
             block, *paths = line.split()
             *uuids, device_uuid, flags, magic = _SUPERBLOCK.unpack(bytes.fromhex(block))
-        except (ValueError, struct.error):
+        except ValueError, struct.error:
             raise unexpected_output_error(node.name, result) from None
         if magic in _MAGICS:
             current, bitmap, *history = (f"{uuid:016X}" for uuid in uuids)

@@ -106,7 +106,7 @@ class CertificateExpiryCache:
     def _run(self) -> None:
         try:
             self._expiry_times, is_complete = self._read()
-        except (NasError, Cancelled):  # The regular read of etcd reports the error.
+        except NasError, Cancelled:  # The regular read of etcd reports the error.
             is_complete = False
         if is_complete:
             self._retry_delay = FIRST_RETRY_DELAY

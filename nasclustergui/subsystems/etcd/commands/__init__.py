@@ -7,11 +7,8 @@ client certificate. Steps with such a command have no node.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TypeVar
 
 from nasclustergui.core.command import DEFAULT_TIMEOUT, Command, Secret
-
-T = TypeVar("T")
 
 
 def etcdctl(*words: str | int, timeout: float | None = DEFAULT_TIMEOUT, secret: Secret | None = None) -> Command:
@@ -36,7 +33,7 @@ def parse_id(text: str, bits: int) -> int:
     return value if 0 < value < 1 << bits else 0
 
 
-def lookup_by_subcommand(table: Mapping[tuple[str, ...], T], command: Command) -> T | None:
+def lookup_by_subcommand[T](table: Mapping[tuple[str, ...], T], command: Command) -> T | None:
     """Look up a command by its longest matching subcommand, skipping the program name and `env VARIABLE=…`."""
     start = command.argv.index("etcdctl") + 1 if command.argv[0] == "env" else 1
     words = command.argv[start:]

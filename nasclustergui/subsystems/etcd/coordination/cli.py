@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from argparse import Namespace
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_job, run_without_progress
@@ -39,10 +39,8 @@ from nasclustergui.subsystems.etcd.model import partial_leases_text
 from nasclustergui.subsystems.etcd.store import EtcdHandle
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 
-T = TypeVar("T")
 
-
-def _read_store(session: Session, read: Callable[..., T], *args: object) -> T:
+def _read_store[T](session: Session, read: Callable[..., T], *args: object) -> T:
     return read_etcd(session, _("Read etcd"), read, *args)
 
 

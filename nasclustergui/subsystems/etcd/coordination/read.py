@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError, StoreError
@@ -30,7 +30,6 @@ from nasclustergui.subsystems.etcd.store import EtcdHandle
 MAX_LEASES = 500
 _PARALLEL_REQUESTS = 8
 _READ_TIMEOUT = 4.0
-T = TypeVar("T")
 
 
 class _LeaseListing(NamedTuple):
@@ -143,7 +142,7 @@ def _build_contender(kv: KeyValue, info: LeaseInfo | None) -> Contender:
     )
 
 
-def _try_read(read: Callable[[], T], default: T) -> tuple[T, NasError | None]:
+def _try_read[T](read: Callable[[], T], default: T) -> tuple[T, NasError | None]:
     try:
         return read(), None
     except NasError as error:

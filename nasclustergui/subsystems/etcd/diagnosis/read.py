@@ -115,7 +115,7 @@ def _log_message(line: str) -> str:
     """Return a line of etcd's log without its time and level. Since etcd 3.5, it is JSON."""
     try:
         entry = json.loads(line)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         entry = None
     if isinstance(entry, dict):
         return ": ".join(str(entry[key]) for key in ("msg", "error") if key in entry)

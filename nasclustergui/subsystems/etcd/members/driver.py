@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import InvalidInput, PlanOutdated, StoreError
@@ -27,7 +26,6 @@ from nasclustergui.subsystems.etcd.members.quorum import initial_cluster
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, root_only_info_text, root_required_error
 from nasclustergui.subsystems.etcd.store import EtcdHandle
 
-T = TypeVar("T")
 _RETRY_TIMEOUT = 20.0  # seconds; etcd accepts membership changes only after all members have been connected for 5 s
 _PROMOTE_TIMEOUT = 120.0  # seconds for a learner to catch up before promotion
 _START_TIMEOUT = 120.0  # seconds for a started member to respond
@@ -151,7 +149,7 @@ _TRANSIENT_ERRORS = (_UNHEALTHY, _NOT_IN_SYNC, _NO_LEADER, "UNAVAILABLE", "leade
 _ID_COLLISION = "member not found"
 
 
-def _retry_on(call: Callable[[], T], message: str, job: Job) -> T:
+def _retry_on[T](call: Callable[[], T], message: str, job: Job) -> T:
     """Call the function, retrying for a while as long as etcd reports this transient error."""
     deadline = time.monotonic() + _RETRY_TIMEOUT
     while True:
@@ -164,7 +162,7 @@ def _retry_on(call: Callable[[], T], message: str, job: Job) -> T:
         job.sleep(_RETRY_INTERVAL)
 
 
-def _apply_membership_change(change: Callable[[], T], find_result: Callable[[], T | None]) -> T:
+def _apply_membership_change[T](change: Callable[[], T], find_result: Callable[[], T | None]) -> T:
     """Apply a membership change. If there is no reply, use `find_result` to see whether it was applied, else retry
     once.
 

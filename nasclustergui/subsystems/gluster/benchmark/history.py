@@ -35,7 +35,7 @@ def load_history(volume_id: str) -> BenchmarkHistory:
         try:
             run = from_json_data(BenchmarkRun, json.loads(read_limited(path, MAX_FILE_BYTES)))
             workload_results(run)  # Fails if a measurement is missing.
-        except (OSError, ValueError, TypeError, KeyError, AttributeError, ArithmeticError, RecursionError):
+        except OSError, ValueError, TypeError, KeyError, AttributeError, ArithmeticError, RecursionError:
             unreadable_files.append(str(path))
         else:
             runs.append(run)

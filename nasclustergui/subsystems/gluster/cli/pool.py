@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from argparse import Namespace
 from collections.abc import Callable, Collection
-from typing import TypeVar
 
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.core.errors import AlreadyInEffect, NotFound
@@ -14,10 +13,8 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 
-T = TypeVar("T")
 
-
-def run_query(session: Session, read: Callable[..., T], *args: object) -> T:
+def run_query[T](session: Session, read: Callable[..., T], *args: object) -> T:
     """Call a feature's read function with the pool, `args` and a job, and wait for its result."""
     return run_without_progress("", lambda job: read(session.require_manager(GLUSTER).pool, *args, job))
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
@@ -10,7 +10,7 @@ from nasclustergui.core.units import format_size
 if TYPE_CHECKING:
     from lxml.etree import _Element
 
-Element: TypeAlias = "_Element"
+type Element = "_Element"
 
 MAX_DOCUMENT_SIZE = 64 * 2**20  # bytes; `volume status all detail` is 3 MB for 5,000 bricks
 

@@ -32,5 +32,5 @@ def describe_disks(listing: str) -> tuple[str, ...]:
             if row["type"] in ("disk", "loop")
         ]
         return tuple(dict.fromkeys(map(describe_device, disks)))
-    except (ValueError, KeyError, TypeError, OverflowError, RecursionError):
+    except ValueError, KeyError, TypeError, OverflowError, RecursionError:
         return ()

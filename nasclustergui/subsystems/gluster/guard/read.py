@@ -77,7 +77,7 @@ def _parse_mark(text: str) -> BrickSuspicion:
     try:
         mark = json.loads(text)
         return BrickSuspicion(SuspicionReason(mark["reason"]), min(max(int(mark["since"]), 0), 1 << 32))
-    except (ValueError, LookupError, TypeError, OverflowError):
+    except ValueError, LookupError, TypeError, OverflowError:
         return BrickSuspicion(SuspicionReason.UNKNOWN)
 
 

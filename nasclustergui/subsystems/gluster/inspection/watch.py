@@ -7,7 +7,6 @@ import time
 from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Generic, TypeVar
 
 from nasclustergui.core.disks import MOUNTED_BY_GLUSTERD
 from nasclustergui.core.errors import Cancelled
@@ -44,9 +43,6 @@ from nasclustergui.subsystems.gluster.thin_pools.read import possibly_thin_brick
 from nasclustergui.subsystems.gluster.tls.model import NodeTls, is_encrypted
 from nasclustergui.subsystems.gluster.tls.read import poll_tls
 
-K = TypeVar("K")
-V = TypeVar("V")
-
 # seconds between two readings
 DISK_INTERVAL = 12.0
 QUOTA_INTERVAL = 20.0
@@ -64,7 +60,7 @@ MAX_BUSY_FRACTION = 0.25  # Slow readings, such as those of thousands of quota l
 ONE_OFF_TIMEOUT = 8.0  # seconds that a one-off reading waits for the inspections
 
 
-class RepeatedReading(Generic[K, V]):
+class RepeatedReading[K, V]:
     """Holds the latest result of a reading, of which at most one runs at a time. Thread-safe."""
 
     def __init__(self, name: str, interval: float) -> None:

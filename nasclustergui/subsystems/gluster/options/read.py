@@ -143,7 +143,7 @@ def read_option_groups(pool: Pool, job: Job) -> tuple[OptionGroup, ...]:
                 parse_groups(pool.run_on_node(node, shell(GROUPS_SCRIPT, GROUPS_DIRECTORY, timeout=10.0), job)),
                 node,
             )
-        except (NodeError, UnexpectedOutput):
+        except NodeError, UnexpectedOutput:
             job.raise_if_cancelled()
     return build_option_groups({}, node="")
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, Generic, NamedTuple, TypeVar, Unpack
+from typing import Any, NamedTuple, Unpack
 
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QWidget
@@ -30,10 +30,8 @@ from nasclustergui.ui.widgets.parts import (
     stretched,
 )
 
-T = TypeVar("T")
 
-
-class ListSpec(NamedTuple, Generic[T]):
+class ListSpec[T](NamedTuple):
     """The definition of an on-demand list.
 
     Attributes:
@@ -60,7 +58,7 @@ class ListSpec(NamedTuple, Generic[T]):
     slow_loading_text: str = ""
 
 
-class OnDemandList(QWidget, Generic[T]):
+class OnDemandList[T](QWidget):
     """Shows an on-demand list for one volume.
 
     Attributes:

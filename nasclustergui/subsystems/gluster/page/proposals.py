@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import TypeVar
 
 from PySide6.QtCore import QObject, Signal
 from PySide6.QtWidgets import QWidget
@@ -40,8 +39,6 @@ from nasclustergui.subsystems.gluster.volumes import plans
 from nasclustergui.subsystems.gluster.volumes.dialogs import CreateVolumeDialog
 from nasclustergui.ui.dialogs.form import ProposalDialog
 
-D = TypeVar("D", bound=ProposalDialog)
-S = TypeVar("S", bound=BrickLayoutDialog)
 ErrorCallback = Callable[[NasError], object]
 
 REPLACEMENT_MODES = {
@@ -178,7 +175,9 @@ class VolumeProposals(QObject):
             volume,
         )
 
-    def _open_dialog(self, attribute: str, factory: Callable[[], S], volume: Volume | None = None) -> S:
+    def _open_dialog[S: BrickLayoutDialog](
+        self, attribute: str, factory: Callable[[], S], volume: Volume | None = None
+    ) -> S:
         existing = getattr(self, attribute)
         if existing is not None and volume is not None and existing.volume.uuid != volume.uuid:
             self._discard_dialog(attribute)
@@ -191,7 +190,7 @@ class VolumeProposals(QObject):
         dialog.open()
         return dialog
 
-    def _register_dialog(self, attribute: str, dialog: D) -> D:
+    def _register_dialog[D: ProposalDialog](self, attribute: str, dialog: D) -> D:
         setattr(self, attribute, dialog)
         dialog.plan_ready.connect(self.plan_proposed)
         dialog.discarded.connect(partial(self._discard_dialog, attribute))

@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from importlib import import_module
-from typing import Any, TypeVar, TypeVarTuple, cast
+from typing import Any, cast
 
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QWidget
@@ -23,9 +23,6 @@ from nasclustergui.subsystems.gluster.sections import SectionSpec
 from nasclustergui.ui.dialogs.form import ProposalDialog
 from nasclustergui.ui.pages.action_set import ActionSection
 from nasclustergui.ui.pages.tabs import Tab
-
-D = TypeVar("D", bound=ProposalDialog)
-Arguments = TypeVarTuple("Arguments")
 
 
 @dataclass(frozen=True)
@@ -99,7 +96,9 @@ class GlusterSection(ActionSection):
     def build_action_plan(self, plan_function: Callable[..., Plan], *arguments: object) -> Plan:
         return plan_function(self.action_target(), *arguments, self.state, self.reader.cluster_name)
 
-    def open_form(self, dialog_class: Callable[[*Arguments, Profile | None, QWidget], D], *arguments: *Arguments) -> D:
+    def open_form[*Arguments, D: ProposalDialog](
+        self, dialog_class: Callable[[*Arguments, Profile | None, QWidget], D], *arguments: *Arguments
+    ) -> D:
         """Open a plan dialog that takes these arguments, the profile and its parent."""
         dialog = dialog_class(*arguments, self.reader.profile, self.window())
         self.open_plan_dialog(dialog)

@@ -123,7 +123,7 @@ def read_verified_bricks(pool: Pool, snapshot: str, job: Job) -> tuple[SnapshotB
     }
     try:
         reported = {brick.name: brick for brick in read_bricks(pool, snapshot, job)}
-    except (CommandFailed, UnexpectedOutput):
+    except CommandFailed, UnexpectedOutput:
         if not lost:
             raise
         reported = {}

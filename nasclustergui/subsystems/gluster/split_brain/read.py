@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import TypeVar
 
 from nasclustergui.core.clock import oldest_response_timestamp
 from nasclustergui.core.errors import NasError
@@ -34,7 +33,6 @@ from nasclustergui.subsystems.gluster.split_brain.model import (
 
 MAX_ENTRIES = 1000  # entries whose details are read
 
-T = TypeVar("T")
 BrickSet = tuple[Brick, ...]
 CopiesByBrick = Mapping[str, Mapping[str, BrickCopy]]  # brick name → item → copy
 
@@ -253,7 +251,9 @@ def _with_names(
     ]
 
 
-def _query_bricks(brick_set: BrickSet, query_brick: Callable[[Brick], T], brick_errors: dict[str, str]) -> dict[str, T]:
+def _query_bricks[T](
+    brick_set: BrickSet, query_brick: Callable[[Brick], T], brick_errors: dict[str, str]
+) -> dict[str, T]:
     """Query all bricks of a set in parallel and return the results by name. Failures are added to `brick_errors`."""
     unknown_node = _("This brick's node is not in the profile.")
     brick_errors.update({brick.name: unknown_node for brick in brick_set if not brick.node})

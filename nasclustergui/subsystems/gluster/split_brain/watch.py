@@ -91,7 +91,7 @@ class SplitBrainWatch:
         """Count the volume's entries in split-brain. Without a recent result, only what was found before stays."""
         try:
             counts, age = self._read_counts(volume)
-        except (NasError, Cancelled):
+        except NasError, Cancelled:
             counts, age = {}, 0.0
         with self._lock:
             if counts and (age <= CHECK_INTERVAL or any(counts.values())):

@@ -72,7 +72,7 @@ def _read_files(node: Node, data_dir: str, config_file: str, job: Job) -> K3sHos
         tags["sqlite"] = []
     try:
         return parse_host(node.name, tags)
-    except (LookupError, ValueError):
+    except LookupError, ValueError:
         raise unexpected_output_error(node.name, replace(result, stdout="")) from None  # It may contain a token.
 
 

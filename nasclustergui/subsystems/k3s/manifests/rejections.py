@@ -66,7 +66,7 @@ def _without_values(message: str, body: JsonObject) -> str:
 def _status(error: ApiError) -> JsonObject:
     try:
         return dict(json.loads(error.body))
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         return {}
 
 

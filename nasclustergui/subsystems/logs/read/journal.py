@@ -35,7 +35,7 @@ def _first_text(value: Any) -> str:
 def _parse_fields(line: str) -> dict[str, Any]:
     try:
         fields = json.loads(line)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
     return fields if isinstance(fields, dict) else {}
 
@@ -45,7 +45,7 @@ def parse_journal(node: str, line: str) -> LogEntry | None:
     fields = _parse_fields(line)
     try:
         at = int(fields["__REALTIME_TIMESTAMP"])
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         return None
     priority = _first_text(fields.get("PRIORITY"))
     severity = LogSeverity.from_syslog_priority(int(priority)) if priority in tuple("01234567") else LogSeverity.INFO

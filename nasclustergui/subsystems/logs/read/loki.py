@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from math import ceil
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, UnexpectedOutput
@@ -52,7 +52,6 @@ _API = "/loki/api/v1"
 _NODE_LABELS = ("host", "hostname", "node", "nodename", "instance")
 _UNIT_LABELS = ("unit", "container", "job", "service_name")
 _MESSAGE_ID = re.compile(r"\[MSGID: (\d+)\]")
-T = TypeVar("T")
 
 
 class LineCounts(NamedTuple):
@@ -192,7 +191,7 @@ class LokiLogs(NodeLogInventory):
             "/query", job, lambda data: sum(int(item["value"][1]) for item in data["result"]), parameters
         )
 
-    def _request(self, path: str, job: Job | None, read: Callable[[Any], T], parameters: Mapping[str, object]) -> T:
+    def _request[T](self, path: str, job: Job | None, read: Callable[[Any], T], parameters: Mapping[str, object]) -> T:
         assert self.service is not None
         return _request(self.service, path, job, read, parameters=parameters)
 
@@ -259,7 +258,7 @@ def read_labels(service: HttpService, job: Job | None, only: tuple[str, ...] = (
     }
 
 
-def _request(
+def _request[T](
     service: HttpService, path: str, job: Job | None, read: Callable[[Any], T], parameters: Mapping[str, object]
 ) -> T:
     try:
@@ -270,7 +269,7 @@ def _request(
         envelope = json.loads(response)
         # Loki omits "data" if there is nothing to list.
         return read(envelope.get("data") if envelope.get("status") == "success" else envelope["data"])
-    except (ValueError, LookupError, TypeError, AttributeError, ArithmeticError):
+    except ValueError, LookupError, TypeError, AttributeError, ArithmeticError:
         text = _("{node}: the service on port {port} is not Loki").format(node=service.name, port=service.port)
         raise UnexpectedOutput(text, details=response[:2000].decode("utf-8", "replace")) from None
 

@@ -85,7 +85,7 @@ class LokiPager:
                 if not 0 < error.limit < limit:
                     raise
                 self._server_limit = error.limit
-            except (CommandTimeout, ResponseTooLarge):
+            except CommandTimeout, ResponseTooLarge:
                 if limit <= SAFE_LINES:
                     raise
                 # If this request fails too, the size is not the cause.

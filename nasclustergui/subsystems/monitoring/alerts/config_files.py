@@ -141,7 +141,7 @@ def rule_digests_in_file(text: str) -> Mapping[str, str]:
     try:
         check_yaml_limits(text)
         return _digests([rule for group in yaml.load(text, yaml.CSafeLoader)["groups"] for rule in group["rules"]])
-    except (yaml.YAMLError, KeyError, TypeError, AttributeError, ValueError, RecursionError):
+    except yaml.YAMLError, KeyError, TypeError, AttributeError, ValueError, RecursionError:
         return {}
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from nasclustergui.core.disks import THIN_DATA_WARN_PERCENT, THIN_METADATA_WARN_PERCENT
 from nasclustergui.core.events import Severity
@@ -25,7 +25,6 @@ if TYPE_CHECKING:
 
     Samples = tuple[TimeArray, npt.NDArray[np.floating[Any]]]
 
-Key = TypeVar("Key", str, SeriesIdentity)  # A node name stands for that node's only series
 
 FORECAST_DAYS = 3  # Alert if a file system fills up within this many days
 _IO_WAIT_QUERY = f"100 * sum by ({NODE_LABEL}, instance) (rate(node_pressure_io_waiting_seconds_total[5m]))"
@@ -428,7 +427,7 @@ def _as_identity(key: str | SeriesIdentity) -> SeriesIdentity:
     return key if isinstance(key, SeriesIdentity) else SeriesIdentity(key)
 
 
-def evaluate_rules(
+def evaluate_rules[Key: (str, SeriesIdentity)](
     rules: Iterable[AlertRule], values: Mapping[str, Mapping[Key, float]], before: Iterable[Alert], now: float
 ) -> tuple[Alert, ...]:
     """Return the pending and firing alerts.
@@ -464,13 +463,15 @@ def _exceeds_threshold(rule: AlertRule, value: float, *, firing: bool) -> bool:
     return value > limit if rule.fires_above else value < limit
 
 
-def preview_on_history(rule: AlertRule, history: Mapping[Key, Samples]) -> RulePreview:
+def preview_on_history[Key: (str, SeriesIdentity)](rule: AlertRule, history: Mapping[Key, Samples]) -> RulePreview:
     """Evaluate a rule on past values."""
     since = min((float(times[0]) for times, _values in history.values() if len(times)), default=None)
     return RulePreview(firing_periods(rule, history), since)
 
 
-def firing_periods(rule: AlertRule, history: Mapping[Key, Samples]) -> tuple[FiringPeriod, ...]:
+def firing_periods[Key: (str, SeriesIdentity)](
+    rule: AlertRule, history: Mapping[Key, Samples]
+) -> tuple[FiringPeriod, ...]:
     """Return the periods in which the rule would have fired, oldest first. Gaps in the data are not interpolated."""
     periods = [
         period

@@ -38,7 +38,7 @@ class _BenchmarkReports:
         for line in lines:
             try:
                 self._handle(json.loads(line))
-            except (ValueError, TypeError, LookupError):
+            except ValueError, TypeError, LookupError:
                 continue  # `run_benchmark` reports a missing result.
 
     def _handle(self, report: object) -> None:

@@ -227,7 +227,7 @@ def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:
         return
     severity = Severity.WARN
     action = show_nodes_action(node.name)
-    advice = (_diagnosis_advice(),) if node.is_clustered or state.ctdb_member(node.name) else ()
+    advice: tuple[str, ...] = (_diagnosis_advice(),) if node.is_clustered or state.ctdb_member(node.name) else ()
     if display_state is DisplayState.MAINTENANCE:
         action = Action("share.nodes.enable", subject=node.name, label=_("Enable…"))
     if display_state in (DisplayState.CRITICAL, DisplayState.MAINTENANCE):

@@ -171,7 +171,7 @@ def _is_smb_user(user: str) -> bool:
 def _is_name_encoding(encoding: str) -> bool:
     try:
         return b"a.txt".decode(encoding, "replace") == "a.txt"
-    except (LookupError, ValueError):
+    except LookupError, ValueError:
         return False
 
 

@@ -76,7 +76,7 @@ def move_record(share: SmbShare) -> MoveRecord | None:
         return None
     try:
         export = from_json_data(NfsExport, json.loads(share.parameters[_EXPORT_PARAMETER]))
-    except (ValueError, LookupError, TypeError, AttributeError):
+    except ValueError, LookupError, TypeError, AttributeError:
         export = None
     return MoveRecord(MoveStage(stage), ShareLocation(volume, directory), export)
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Generic, TypeVar
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _
@@ -28,10 +27,8 @@ from nasclustergui.ui.tables.columns import Column
 from nasclustergui.ui.tables.row_cache import RowCache
 from nasclustergui.ui.widgets.parts import ContentStack, col
 
-T = TypeVar("T")
 
-
-class _LinkTable(Section, Generic[T]):
+class _LinkTable[T](Section):
     """A table whose rows open their own pages, which `place` shows."""
 
     filter_placeholder = N_("Filter")
@@ -96,7 +93,7 @@ class MembersTab(_LinkTable[ListedAccount]):
             self.stack.show_empty("users", _("No members"), _("The group has no members yet."))
 
 
-class _PersonActivityTab(ShareStateTable[T]):
+class _PersonActivityTab[T](ShareStateTable[T]):
     def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile, details: AccountDetails) -> None:
         super().__init__(reader, profile)
         self._details = details

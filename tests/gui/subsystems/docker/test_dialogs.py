@@ -283,7 +283,7 @@ def test_file_can_be_dropped_anywhere_on_dialog(
     copy = Qt.DropAction.CopyAction
     left = Qt.MouseButton.LeftButton
     plain = Qt.KeyboardModifier(0)
-    for kind in (QDragEnterEvent(at.toPoint(), copy, files, left, plain), QDropEvent(at, copy, files, left, plain)):
+    for kind in (QDragEnterEvent(at, copy, files, left, plain), QDropEvent(at, copy, files, left, plain)):
         QApplication.sendEvent(dialog.text.viewport(), kind)
     qtbot.waitUntil(dialog.review_button.isEnabled)
     assert dialog.text.toPlainText() == COMPOSE

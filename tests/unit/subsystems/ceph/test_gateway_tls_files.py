@@ -1,6 +1,8 @@
 """A gateway keeps its certificate in memory, so a lost file shows only after its next start."""
 
+import ctypes
 import errno
+import os
 import subprocess
 import sys
 from pathlib import Path
@@ -58,7 +60,15 @@ def test_failed_query_is_unknown() -> None:
     assert effect.harm is Harm.UNKNOWN
 
 
+@pytest.fixture
+def memfd_create(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Provide `os.memfd_create`, which the nodes have but portable builds of Python lack."""
+    libc = ctypes.CDLL(None)
+    monkeypatch.setattr(os, "memfd_create", lambda name: libc.memfd_create(name.encode(), 0), raising=False)
+
+
 @pytest.mark.skipif(sys.platform != "linux", reason="The script keeps the key in a memfd")
+@pytest.mark.usefixtures("memfd_create")
 @pytest.mark.parametrize(
     ("answer", "harm", "text"),
     [

@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from typing import TypeVar
 
 from nasclustergui.core.clock import collect_response_timestamps
 from nasclustergui.core.errors import InvalidInput, NasError
@@ -42,7 +41,6 @@ from nasclustergui.ui.widgets.parts import (
     stretched,
 )
 
-T = TypeVar("T")
 REFRESH_MS = 60_000  # minimum interval, since `heal info` is slow and scans the bricks
 REFRESH_FACTOR = 20  # wait at least this many times as long as the last reading took
 
@@ -297,7 +295,7 @@ class SplitBrainSection(GlusterSection):
 
         self._read_contents(lambda pool, job: contents.read_content_diff(pool, volume, entry, bricks, job=job), done)
 
-    def _read_contents(self, work: Callable[[Pool, Job], T], done: Callable[[T], object]) -> None:
+    def _read_contents[T](self, work: Callable[[Pool, Job], T], done: Callable[[T], object]) -> None:
         """Read file contents in the background and show the stop button."""
         self._stop_reading_contents()
         self.copies_panel.set_reading(True)

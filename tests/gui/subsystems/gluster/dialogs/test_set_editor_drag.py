@@ -5,7 +5,7 @@ from __future__ import annotations
 import subprocess
 
 import pytest
-from PySide6.QtCore import QCoreApplication, QMimeData, QPoint, Qt
+from PySide6.QtCore import QCoreApplication, QMimeData, QPoint, QPointF, Qt
 from PySide6.QtGui import QDrag, QDragEnterEvent, QDragLeaveEvent
 from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
@@ -84,7 +84,7 @@ def test_drag_image_never_covers_the_hint_of_the_slot(dialog: CreateVolumeDialog
 def test_foreign_drag_data_is_ignored(dialog: CreateVolumeDialog) -> None:
     text = QMimeData()
     text.setText("node5:/bricks/sdc")
-    enter = QDragEnterEvent(centre(dialog.set_editor, SlotPosition(0, 0)), MOVE, text, LEFT, NONE)
+    enter = QDragEnterEvent(QPointF(centre(dialog.set_editor, SlotPosition(0, 0))), MOVE, text, LEFT, NONE)
     enter.ignore()
     QCoreApplication.sendEvent(dialog.set_editor, enter)
     assert not enter.isAccepted()

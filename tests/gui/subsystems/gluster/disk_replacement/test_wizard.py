@@ -206,7 +206,7 @@ def test_disk_can_be_dropped_on_slot_and_removed(opened: Opened) -> None:
     for key, taken in (("sde", True), ("sdd", False)):
         disk = next(d for d in scenes.disks() if d.key == f"node3:/bricks/{key}")
         mime = slot_paint.disk_mime_data(disk)
-        QCoreApplication.sendEvent(slot, QDragEnterEvent(at, move, mime, left, none))
+        QCoreApplication.sendEvent(slot, QDragEnterEvent(QPointF(at), move, mime, left, none))
         slot.grab()
         QCoreApplication.sendEvent(slot, QDropEvent(QPointF(at), move, mime, left, none))
         assert (slot.disk is not None) is taken

@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from PySide6.QtCore import QMimeData, QPoint, QSize, Qt
+from PySide6.QtCore import QMimeData, QPoint, QPointF, QSize, Qt
 from PySide6.QtGui import QDragEnterEvent, QDragMoveEvent
 from PySide6.QtWidgets import QApplication, QWidget
 from pytestqt.qtbot import QtBot
@@ -114,8 +114,12 @@ def hover(dialog: CreateVolumeDialog, place: SlotPosition) -> QMimeData:
     at: QPoint = dialog.set_editor.slot_rect(place).center().toPoint()
     buttons = Qt.MouseButton.LeftButton
     keys = Qt.KeyboardModifier.NoModifier
-    QApplication.sendEvent(dialog.set_editor, QDragEnterEvent(at, Qt.DropAction.MoveAction, data, buttons, keys))
-    QApplication.sendEvent(dialog.set_editor, QDragMoveEvent(at, Qt.DropAction.MoveAction, data, buttons, keys))
+    QApplication.sendEvent(
+        dialog.set_editor, QDragEnterEvent(QPointF(at), Qt.DropAction.MoveAction, data, buttons, keys)
+    )
+    QApplication.sendEvent(
+        dialog.set_editor, QDragMoveEvent(QPointF(at), Qt.DropAction.MoveAction, data, buttons, keys)
+    )
     return data
 
 
