@@ -138,6 +138,7 @@ class JobRunner(QObject):
         self._outcomes: deque[Job] = deque()
         self._signal_pending = threading.Event()  # Set while a `_job_ended` signal is pending
         self._closed = False
+        self._cycle = self  # Only the garbage collector may free the runner, since it runs in the GUI thread.
         self._job_ended.connect(self._on_job_ended, Qt.ConnectionType.QueuedConnection)
         self._progress_timer = repeating_timer(self, PROGRESS_INTERVAL_MS, self._emit_progress)
 
@@ -239,12 +240,15 @@ class JobRunner(QObject):
         task.has_started = True
         task.remove_cancel_handler()
         task.job.waiting_for_text = ""
+        self._workers.start(partial(self._run_in_worker, task.job))
 
-        def run() -> None:
-            task.run()
-            self._post_outcome(task.job)
+    def _run_in_worker(self, job: Job) -> None:
+        """Let go of the task before reporting its end, so that the GUI thread frees its owner and callbacks.
 
-        self._workers.start(run)
+        A QObject's destructor takes a lock of Qt and then the GIL. In a worker, it can deadlock with the GUI thread.
+        """
+        self._tasks[job].run()
+        self._post_outcome(job)
 
     def _post_outcome(self, job: Job) -> None:
         """Report, from any thread, that a job has ended or a waiting job was cancelled."""

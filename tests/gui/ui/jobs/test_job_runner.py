@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import contextlib
+import gc
 import random
 import sys
 import threading
+import weakref
 from collections.abc import Iterator
 from unittest.mock import patch
 
@@ -433,3 +435,39 @@ def test_workers_reuse_threads_and_respect_the_limit() -> None:
         assert ran.acquire(timeout=30)
     assert len(workers._threads) == 3
     assert workers.close(30)
+
+
+def test_worker_does_not_destroy_the_owner(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A QObject that is destroyed in a worker can deadlock with the GUI thread."""
+    delivered = threading.Event()
+    post_outcome = JobRunner._post_outcome
+
+    def post_and_linger(runner: JobRunner, job: Job) -> None:
+        post_outcome(runner, job)
+        delivered.wait(30)
+
+    monkeypatch.setattr(JobRunner, "_post_outcome", post_and_linger)
+    runner = JobRunner()
+    owner = QObject()
+    destroyed_in = []
+    weakref.finalize(owner, lambda: destroyed_in.append(threading.current_thread()))
+    with qtbot.waitSignal(runner.finished):
+        runner.submit(owner, Job("read"), lambda _job: None)
+        del owner
+    delivered.set()
+    assert runner.close(30)
+    assert destroyed_in == [threading.main_thread()]
+
+
+def test_worker_does_not_destroy_an_abandoned_runner(qtbot: QtBot) -> None:
+    abandoned = threading.Event()
+    runner = JobRunner()
+    workers = runner._workers
+    destroyed_in = []
+    weakref.finalize(runner, lambda: destroyed_in.append(threading.current_thread()))
+    runner.submit(QObject(), Job("read"), lambda _job: abandoned.wait(30))
+    del runner
+    abandoned.set()
+    assert workers.close(30)
+    gc.collect()
+    assert destroyed_in == [threading.main_thread()]
