@@ -33,6 +33,7 @@ from nasclustergui.ui.widgets.parts import (
     row,
     stretched,
 )
+from nasclustergui.ui.widgets.wrap_layout import WrapLayout
 
 MAX_ADVICE_LINES = 4  # lines under "What to do"
 MAX_OTHER_PROBLEMS = 2  # the remaining problems are on the Alerts page
@@ -121,7 +122,10 @@ class VerdictCard(Panel):
 
     def _status_side(self) -> QWidget:
         head = row(self._badge, self._since, FLEXIBLE_SPACE, self._details_link, self._all_alerts_link)
-        others = row(*self._others, FLEXIBLE_SPACE, gap=16)
+        others = WrapLayout(gap=16)
+        others.setContentsMargins(0, 0, 0, 0)
+        for other in self._others:
+            others.addWidget(other)
         return as_widget(col(head, self._title, self._access, self._data, self._text, FLEXIBLE_SPACE, others, gap=3))
 
     def _advice_side(self) -> QWidget:
