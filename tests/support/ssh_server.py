@@ -116,6 +116,9 @@ class FakeSshd:
         """Stop the server and all its commands."""
         for event in self.processes.values():
             event.set()
+        # `close` alone leaves a thread in `accept`, which can resume on a later server that gets the same descriptor.
+        with suppress(OSError):
+            self.listener.shutdown(socket.SHUT_RDWR)
         for sock in (self.listener, *self.sockets):
             sock.close()
         self.cut()
