@@ -113,7 +113,8 @@ def _parameters(kind: Any) -> tuple[inspect.Parameter, ...]:
 @cache
 def hints(annotated: Any) -> dict[str, Any]:
     """Return the resolved annotations, including types imported only for type checking."""
-    missing: dict[str, Any] = {}
+    owner = getattr(sys.modules.get(annotated.__module__), annotated.__qualname__.partition(".")[0], None)
+    missing = {parameter.__name__: parameter for parameter in getattr(owner, "__type_params__", ())}
     while True:
         try:
             return typing.get_type_hints(annotated, localns=missing)

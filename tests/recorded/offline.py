@@ -89,7 +89,7 @@ class Offline:
         importlib.import_module("nasclustergui.subsystems.balancer.impact")
         importlib.import_module("nasclustergui.subsystems.balancer.lifecycle")
         importlib.import_module("nasclustergui.subsystems.balancer.node_status")
-        for subsystem, hook in itertools.product(registry.subsystems(), ("objects", "endpoints")):
+        for subsystem, hook in itertools.product(registry.subsystems(), ("objects", "endpoints", "copies")):
             if importlib.util.find_spec(module_name := f"{PACKAGE}.subsystems.{subsystem.id}.{hook}"):
                 importlib.import_module(module_name)
         Session(PROFILE).managers()  # Import the lazily loaded modules.

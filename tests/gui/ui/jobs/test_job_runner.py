@@ -366,7 +366,9 @@ def test_close_does_not_wait_for_stuck_job(qtbot: QtBot, owner: QObject) -> None
     release = threading.Event()
     job = Job("t")
     job.on_cancel(lambda: release.wait(60) and None)  # Even the cancel callback blocks.
-    jobs.submit(owner, job, lambda job: release.wait(60))
+    started = threading.Event()
+    jobs.submit(owner, job, lambda job: (started.set(), release.wait(60)))
+    assert started.wait(30)  # A job that is cancelled before its start cannot get stuck.
     assert not jobs.close(0.05)
     release.set()
     assert jobs._workers.close(30)

@@ -11,11 +11,12 @@ import subprocess
 import threading
 import time
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from email.message import Message
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any
+from urllib.error import HTTPError
 from urllib.parse import urlencode
 from urllib.request import ProxyHandler, build_opener
 
@@ -36,8 +37,12 @@ def get(port: int, path: str, **query: str) -> Any:
 @contextmanager
 def running(argv: list[str], port: int, path: str) -> Iterator[subprocess.Popen[bytes]]:
     def responds() -> bool:
-        with suppress(OSError):
+        try:
             return bool(get(port, path))
+        except HTTPError as error:
+            error.close()
+        except OSError:
+            pass
         return False
 
     with subprocess.Popen([*argv, f"--web.listen-address=127.0.0.1:{port}", "--log.level=warn"]) as process:
