@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import plistlib
 import re
 import shutil
@@ -26,12 +27,13 @@ NOT_SHIPPED = ("_test*", "_ctypes_test*", "xx*", "_xx*", "*curses*", "libncurses
 def build(name: str) -> Path:
     """Build and check the unsigned .app. `name` is a key of PROCESSORS."""
     arch, processor = PROCESSORS[name]
+    os.environ["MACOSX_DEPLOYMENT_TARGET"] = MIN_MACOS  # uv selects the wheels by it
     app = parts.empty_dir(parts.BUILD / "macos" / name) / f"{APP}.app" / "Contents"
     home = app / "Resources" / "python"
     packages = home / "lib" / f"python{parts.PYTHON}"  # on sys.path even without `site`
     packages.mkdir(parents=True)
-    overrides = HERE / f"{name}.txt"
-    parts.install_application(packages, f"{arch}-apple-darwin", overrides.read_text() if overrides.exists() else "")
+    overrides = "".join(path.read_text() for path in (HERE / "pyside.txt", HERE / f"{name}.txt") if path.exists())
+    parts.install_application(packages, f"{arch}-apple-darwin", overrides)
     _trim(packages)
     parts.compile_modules(packages)
     archive = home / "lib" / f"python{parts.PYTHON.replace('.', '')}.zip"

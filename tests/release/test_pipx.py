@@ -83,7 +83,8 @@ def python(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFact
     require_commands("micromamba")
     prefix = tmp_path_factory.mktemp("python") / "environment"
     options = ("--yes", "--no-pyc", "--prefix", prefix, "--override-channels", "--channel", "conda-forge")
-    parts.run("micromamba", "create", *options, f"python={request.param}", "python-gil", "pip>=25.1", "pipx")
+    with_gil = f"python={request.param}=*_cp{request.param.replace('.', '')}"
+    parts.run("micromamba", "create", *options, with_gil, "pip>=25.1", "pipx")
     yield prefix / "bin" / "python"
     shutil.rmtree(prefix)
 

@@ -31,7 +31,7 @@ ENVIRONMENT = {
     "WINEPREFIX": "/root/wine",
     "WINEARCH": "win64",
     "WINEDEBUG": "-all",
-    "WINEDLLOVERRIDES": f"ucrtbase=n;{WITHOUT_ADD_ONS}",
+    "WINEDLLOVERRIDES": f"ucrtbase,mscms=n;{WITHOUT_ADD_ONS}",
 }
 # The mounts are private. The shell is the namespace's first process, so all others end with it.
 ENTER = """
@@ -139,7 +139,8 @@ class WineMachine:
         """Provide the Windows functions that Qt and numpy need at startup and that Wine 10 lacks, and a safe exit."""
         system = self.drive / "windows" / "system32"
         gcc = (payload.GCC, "-O1", "-s", "-shared", "-static-libgcc", "-o")
-        run(*gcc, str(system / "icuuc.dll"), str(STUBS / "icuuc.c"), timeout=TIMEOUT)
+        for name in ("icuuc", "mscms"):
+            run(*gcc, str(system / f"{name}.dll"), str(STUBS / f"{name}.c"), timeout=TIMEOUT)
         wine_dll = next(_debian_root().glob("usr/lib/*/wine/x86_64-windows/ucrtbase.dll"))
         symbols = run(payload.GCC.replace("gcc", "nm"), str(wine_dll)).stdout
         missing = set(re.findall(r"__wine_stub_(\w+)", symbols))
