@@ -26,6 +26,8 @@ from nasclustergui.subsystems.gluster.replicas.good_copies import last_good_hold
 
 # By brick name: the entries pending heal, only their number, or None if unknown.
 PendingLists = dict[str, frozenset[str] | int | None]
+_MAX_REREADS = 3
+_MAX_REREAD_ENTRIES = 300  # Longer lists take too long to read again.
 
 
 @dataclass(frozen=True)
@@ -60,13 +62,11 @@ def read_pending_heals(pool: Pool, volume: Volume, job: Job) -> PendingHeals:
     if volume.type is VolumeType.DISTRIBUTE:
         return PendingHeals()
     job.report_progress(_("Comparing the pending heals on all bricks of {volume}").format(volume=volume.name))
-    lists: PendingLists = {brick.name: None for brick in volume.bricks}
-    if volume.status is VolumeStatus.STARTED:
-        reported = {brick.brick: _listed_entries(brick) for brick in _read_heal_info(pool, volume.name, job)}
-        lists = {name: reported.get(name) for name in lists}
-    lists.update(
-        count_pending_heals_on_disks(pool, [brick for brick in volume.bricks if lists[brick.name] is None], job)
-    )
+    lists = _read_lists(pool, volume, job)
+    for _reread in range(_MAX_REREADS):
+        if not _may_differ_by_timing(volume, lists):
+            break
+        lists = _read_lists(pool, volume, job)
     if None not in lists.values() or not any(lists.values()):
         return PendingHeals(lists)
     if volume.type is VolumeType.DISPERSE:  # It cannot have split-brain, and GlusterFS refuses to list it.
@@ -74,6 +74,30 @@ def read_pending_heals(pool: Pool, volume: Volume, job: Job) -> PendingHeals:
     # with one list unknown, the other lists don't reveal which entries are in split-brain
     split_brain_info = pool.query(commands.volume_heal_info(volume.name, "split-brain"), heal.parse_heal_info, job)
     return PendingHeals(lists, frozenset(gfid or path for brick in split_brain_info for gfid, path in brick.files))
+
+
+def _read_lists(pool: Pool, volume: Volume, job: Job) -> PendingLists:
+    lists: PendingLists = {brick.name: None for brick in volume.bricks}
+    if volume.status is VolumeStatus.STARTED:
+        reported = {brick.brick: _listed_entries(brick) for brick in _read_heal_info(pool, volume.name, job)}
+        lists = {name: reported.get(name) for name in lists}
+    unreported = [brick for brick in volume.bricks if lists[brick.name] is None]
+    return lists | count_pending_heals_on_disks(pool, unreported, job)
+
+
+def _may_differ_by_timing(volume: Volume, lists: PendingLists) -> bool:
+    """Return whether the short lists of a set differ while one of its bricks has none.
+
+    Only equal lists make such a brick safe to remove. `heal info` reads one brick after the other, so a client that
+    writes meanwhile makes them differ.
+    """
+    if sum(len(entries) for entries in lists.values() if isinstance(entries, frozenset)) > _MAX_REREAD_ENTRIES:
+        return False
+    for brick_set in volume.brick_sets:
+        set_lists = [lists[brick.name] for brick in brick_set]
+        if None in set_lists and len({entries for entries in set_lists if isinstance(entries, frozenset)}) > 1:
+            return True
+    return False
 
 
 def _read_heal_info(pool: Pool, volume: str, job: Job) -> Sequence[heal.BrickHealInfo]:

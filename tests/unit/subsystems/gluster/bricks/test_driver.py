@@ -21,7 +21,7 @@ from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.bricks import driver as module
 from nasclustergui.subsystems.gluster.bricks.checks import describe_remaining_files
 from nasclustergui.subsystems.gluster.bricks.driver import RemovalFollower
-from nasclustergui.subsystems.gluster.bricks.only_copy import read_pending_heals
+from nasclustergui.subsystems.gluster.bricks.only_copy import only_good_copies, read_pending_heals
 from nasclustergui.subsystems.gluster.bricks.read import (
     RemainingFiles,
     parse_remaining_files,
@@ -338,6 +338,40 @@ def test_offline_node_leaves_its_brick_unknown() -> None:
         return Unreachable(node) if node == "node4" else heal_script(recorded("heal-info-node4-off"))(node, words)
 
     assert read_pending_heals(pool_of(script), rep3(), Job("read"))["node4:/bricks/d1/rep3n"] is None
+
+
+def heal_lists(*counts: int) -> Reply:
+    """Return `heal info` with this many entries on each of the first bricks. The other brick reports nothing."""
+    bricks = ""
+    for brick, count in zip(rep3().bricks, counts, strict=False):
+        files = "".join(f'<file gfid="{number:032x}">/{number}</file>' for number in range(count))
+        summary = f"<status>Connected</status><numberOfEntries>{count}</numberOfEntries>"
+        bricks += f"<brick><name>{brick.name}</name>{files}{summary}</brick>"
+    return ok(f"<healInfo><bricks>{bricks}</bricks></healInfo>")
+
+
+@pytest.mark.parametrize(
+    ("readings", "is_refused"),
+    [
+        pytest.param([(2, 2)], False, id="equal"),
+        pytest.param([(2, 4), (4, 4)], False, id="a client wrote in between"),
+        pytest.param([(2, 4)] * 4, True, id="a brick is behind"),
+        pytest.param([(200, 202)], True, id="too long to read again"),
+    ],
+)
+def test_differing_lists_are_read_again_before_a_failed_brick_is_refused(
+    readings: list[tuple[int, int]], is_refused: bool
+) -> None:
+    unread = list(readings)
+
+    def script(node: str, words: tuple[str, ...]) -> Reply:
+        if node == "node4":
+            return Unreachable(node)
+        return ok("<healInfo><bricks/></healInfo>") if words[-1] == "split-brain" else heal_lists(*unread.pop(0))
+
+    pending = read_pending_heals(pool_of(script), rep3(), Job("read"))
+    assert unread == []
+    assert bool(only_good_copies(rep3(), ["node4:/bricks/d1/rep3n"], pending)) is is_refused
 
 
 def test_dispersed_volume_with_an_offline_node_is_not_asked_for_split_brain() -> None:
