@@ -52,12 +52,13 @@ VIAddVersionKey LegalCopyright "MIT License"
 !insertmacro Text Keep "Also delete your cluster profiles, settings and the audit log of this computer?" \
   "Auch Ihre Cluster-Profile, Einstellungen und das Audit-Protokoll dieses Computers löschen?"
 
-; A running instance locks the Python DLL. In silent mode, exit with code 2 without changing anything.
+; A running instance locks python3.dll, whose name is the same in releases with another Python.
+; In silent mode, exit with code 2 without changing anything.
 !macro Closed
-  ${If} ${FileExists} "$INSTDIR\python${DIGITS}.dll"
+  ${If} ${FileExists} "$INSTDIR\python3.dll"
     ${Do}
       ClearErrors
-      FileOpen $0 "$INSTDIR\python${DIGITS}.dll" a
+      FileOpen $0 "$INSTDIR\python3.dll" a
       ${IfNot} ${Errors}
         FileClose $0
         ${Break}

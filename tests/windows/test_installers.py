@@ -87,6 +87,9 @@ def test_life_cycle(
         assert app.run("--version").stdout.split() == ["nasclustergui", nasclustergui.__version__]
         assert "office" in app.run("profile", "list").stdout
         assert "intact" in app.run("audit", "verify").stdout
+        if kind is Installation:
+            setup = machine.home / "Downloads" / installers.setup.name
+            assert app.run_script("install_while_running.py", setup).stdout.split() == ["2"]
         app.run_script("import_all.py")
         machine.run(app.folder / payload.APP, "--smoke", "--shot", output / f"windows-{name}-start.png")
 
