@@ -59,9 +59,14 @@ def empty_dir(folder: Path) -> Path:
     return folder
 
 
+def _cache_dir(kind: str, pins: Path) -> Path:
+    """Return the directory for an environment. It changes with the contents of `pins`."""
+    return BUILD / kind / hashlib.sha256(pins.read_bytes()).hexdigest()[:12]
+
+
 def tool_dir(pins: Path) -> Path:
     """Install hash-pinned Python tools into a cached environment, and return its bin directory."""
-    folder = BUILD / "tools" / hashlib.sha256(pins.read_bytes()).hexdigest()[:12]
+    folder = _cache_dir("tools", pins)
     if not (folder / "complete").exists():
         run(sys.executable, "-m", "venv", empty_dir(folder))
         run(folder / "bin" / "pip", "install", "-q", "--no-deps", "--require-hashes", "--only-binary=:all:", "-r", pins)
@@ -71,7 +76,7 @@ def tool_dir(pins: Path) -> Path:
 
 def conda_environment(pins: Path) -> Path:
     """Install hash-pinned packages from conda-forge into a cached environment, and return its directory."""
-    folder = BUILD / "conda" / hashlib.sha256(pins.read_bytes()).hexdigest()[:12]
+    folder = _cache_dir("conda", pins)
     environment = folder / "environment"
     if not (folder / "complete").exists():
         if not shutil.which("micromamba"):

@@ -19,7 +19,7 @@ def build_environment() -> Path:
     )
     lock += (HERE / "tools.lock").read_text("utf-8")
     base = parts.conda_environment(HERE / "python.lock")
-    lock += f"# {base}\n"
+    lock += f"# {base}\n"  # so that another Python also renews the environment
     folder = BUILD / "environment"
     installed_pins = BUILD / "environment" / "requirements.txt"
     if not installed_pins.exists() or installed_pins.read_text("utf-8") != lock:

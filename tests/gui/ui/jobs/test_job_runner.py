@@ -367,7 +367,12 @@ def test_close_does_not_wait_for_stuck_job(qtbot: QtBot, owner: QObject) -> None
     job = Job("t")
     job.on_cancel(lambda: release.wait(60) and None)  # Even the cancel callback blocks.
     started = threading.Event()
-    jobs.submit(owner, job, lambda job: (started.set(), release.wait(60)))
+
+    def get_stuck(_job: Job) -> None:
+        started.set()
+        release.wait(60)
+
+    jobs.submit(owner, job, get_stuck)
     assert started.wait(30)  # A job that is cancelled before its start cannot get stuck.
     assert not jobs.close(0.05)
     release.set()
