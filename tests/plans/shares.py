@@ -26,6 +26,8 @@ from nasclustergui.subsystems.share.users.model import AccountState
 from nasclustergui.subsystems.share.users.user_list import parse_user_list
 from tests.support.shares import (
     MOUNT,
+    NODE,
+    NODES,
     OFFICE,
     PROFILE,
     STOCK_HOMES,
@@ -34,6 +36,7 @@ from tests.support.shares import (
     WITHOUT_PROGRAMS,
     with_caching_mounts,
     with_flag,
+    with_nodes,
 )
 
 
@@ -62,6 +65,8 @@ def examples() -> Iterator[Plan]:
     yield users.plan_change_password(OFFICE, "bob", Secret("bob's phrase"), "lab")
     yield users.plan_set_user_state(OFFICE, "bob", AccountState.DISABLED, "lab")
     yield users.plan_delete_user(OFFICE, "bob", "lab")
+    without_bob = with_nodes(OFFICE, *NODES, samba_accounts=NODE.samba_accounts[:1])
+    yield users.plan_add_user(without_bob, "bob", Secret("another bob's phrase"), "lab")
     yield users.plan_delete_user(OFFICE, "alice", "lab", new_owner="bob")
     yield plan_close_to_others(OFFICE, "team", "lab")
     yield users.plan_sync_accounts(USER_MISSING, "lab")

@@ -37,6 +37,7 @@ from nasclustergui.subsystems.share.nfs.facts import read_node_facts
 from nasclustergui.subsystems.share.nfs.failover import mask_step
 from nasclustergui.subsystems.share.nfs.model import NfsConfig
 from nasclustergui.subsystems.share.nfs.setup import ganesha_install_step
+from nasclustergui.subsystems.share.recovery.later_accounts import skip_ids_steps, skip_rids_step
 from nasclustergui.subsystems.share.recovery.unix_accounts import READ_ACCOUNTS, parse_accounts, parse_former_accounts
 from nasclustergui.subsystems.share.setup.config import NODES_FILE
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec
@@ -121,6 +122,7 @@ def _read_restore_steps(cluster: Cluster, target: RestoreTarget, job: Job) -> Re
         if "ctdb.service" not in (*member.enabled_units, *member.active_units) or copy_obstacle(_as_member(member)):
             return RestoreSteps(left_out=(_rejoin_advice(member),), is_skipped=True)
     nodes = target.saved.items()
+    running = {name: saved for name, saved in nodes if "ctdb.service" in saved.active_units}
     is_announced = any("announced" in saved.facts for saved in target.saved.values())
     return RestoreSteps(
         preparation=tuple(step for name, saved in nodes for step in _read_preparation(cluster.nodes[name], saved, job)),
@@ -134,10 +136,12 @@ def _read_restore_steps(cluster: Cluster, target: RestoreTarget, job: Job) -> Re
             *map(enable_winbind_step, members),
         ),
         consequences=tuple(map(_membership_consequence, members.values())),
-        after_start=tuple(
-            health_step(name, SmbClusterSpec(addresses=saved.facts.get("address", ())))
-            for name, saved in nodes
-            if "ctdb.service" in saved.active_units
+        after_start=(
+            *(
+                health_step(name, SmbClusterSpec(addresses=saved.facts.get("address", ())))
+                for name, saved in running.items()
+            ),
+            *map(skip_rids_step, list(running)[:1]),
         ),
         ports=(announcements.ANNOUNCER_SERVICE,) if is_announced else (),
     )
@@ -180,6 +184,9 @@ def _rejoin_advice(member: SavedService) -> str:
 def _read_preparation(node: Node, saved: SavedService, job: Job) -> Iterator[Step]:
     present = require_tagged_lines(node.name, node.run(READ_ACCOUNTS, job))
     yield from account_steps(node.name, saved.facts, present)
+    former = parse_accounts(node.name, saved.facts["user"], saved.facts["group"])
+    former = replace(former, global_parameters=_as_member(saved).global_parameters)
+    yield from skip_ids_steps(parse_accounts(node.name, present["user"], present["group"]), former)
     if "nfs" in saved.facts:
         config = NfsConfig(
             has_node_servers="nfs-without-node-servers" not in saved.facts,

@@ -182,7 +182,10 @@ def _add_user_commands(commands: CommandGroup) -> None:
         add_change("set", _("change an SMB user's groups, full name and login"), "users.cli:edit_user", user)
     )
     file = {"file": _("a CSV file with the columns User, Password, Full name, Groups and UID (- for standard input)")}
-    add_change("import", _("create users, groups and memberships from a list"), "users.cli:import_users", file)
+    text = _("create users, groups and memberships from a list")
+    for parser in (add, add_change("import", text, "users.cli:import_users", file)):
+        text = _("keep the ID, files and rights of a deleted user or Unix user of the same name (default: a new ID)")
+        parser.add_argument("--same-person", action="store_true", help=text)
     passwd = add_change("passwd", _("change an SMB user's password"), "users.cli:change_password", user)
     for parser in (add, passwd):
         text = _("read the password from the first line of FILE (- for standard input); default: prompt")

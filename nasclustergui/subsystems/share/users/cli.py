@@ -41,6 +41,7 @@ def add_user(session: Session, options: Namespace) -> Exit:
         groups=tuple(options.group),
         uid=options.id,
         full_name=options.full_name or "",
+        is_same_person=options.same_person,
     )
     return run_plan_command(session, plan, options)
 
@@ -62,7 +63,8 @@ def edit_user(session: Session, options: Namespace) -> Exit:
 def import_users(session: Session, options: Namespace) -> Exit:
     content = read_standard_input(MAX_FILE_BYTES) if options.file == "-" else read_file(options.file, MAX_FILE_BYTES)
     user_list = parse_user_list(content)
-    return run_plan_command(session, plan_import_users(read_state(session), user_list, session.profile.name), options)
+    plan = plan_import_users(read_state(session), user_list, session.profile.name, are_same_people=options.same_person)
+    return run_plan_command(session, plan, options)
 
 
 def change_password(session: Session, options: Namespace) -> Exit:

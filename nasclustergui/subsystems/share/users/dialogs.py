@@ -12,6 +12,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.subsystems.share.users import plans
 from nasclustergui.subsystems.share.users.model import ClusterAccount, smb_groups, smb_users
+from nasclustergui.subsystems.share.users.namesakes import has_namesake
 from nasclustergui.subsystems.share.users.validation import validate_account_name
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.widgets.list_fields import SuggestionsField
@@ -26,6 +27,13 @@ def _accounts_field(title: str, accounts: Iterable[ClusterAccount]) -> Suggestio
     return field
 
 
+def same_person_box() -> QCheckBox:
+    """Return the hidden option, for a dialog to show once a new user has a namesake."""
+    box = QCheckBox(_("Same person: keep the ID, files and rights of the earlier user of this name"))
+    box.hide()
+    return box
+
+
 class AddSmbUserDialog(FormDialog):
     def __init__(self, context: ShareDialogContext) -> None:
         description = _("A user has the same ID and password on all nodes.")
@@ -37,13 +45,21 @@ class AddSmbUserDialog(FormDialog):
         self.groups = _accounts_field(_("Groups"), smb_groups(context.state))
         self.revalidate_on_change(self.groups.lines_edit)
         self.full_name = QLineEdit()
+        self.same_person = same_person_box()
+        self.revalidate_on_change(self.same_person)
+        self.name.textChanged.connect(self._offer_same_person)
         self.build_layout(
             self.add_field("name", _("Name"), self.name),
+            self.same_person,
             self.add_field("full_name", _("Full name (optional)"), self.full_name),
             self.password.widget,
             self.groups,
         )
         self.name.setFocus()
+
+    def _offer_same_person(self, name: str) -> None:
+        self.same_person.setChecked(False)
+        self.same_person.setVisible(has_namesake(self._state, name.strip()))
 
     def make_plan(self) -> Plan:
         name = self.name.text().strip()
@@ -56,6 +72,7 @@ class AddSmbUserDialog(FormDialog):
             self._cluster_name,
             groups=groups,
             full_name=self.full_name.text(),
+            is_same_person=self.same_person.isChecked(),
         )
 
 

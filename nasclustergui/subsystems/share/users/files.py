@@ -40,7 +40,7 @@ def transfer_steps(state: ShareState, user: str, new_owner: str) -> Iterator[Ste
 
 def file_consequences(state: ShareState, user: str, new_owner: str) -> Iterator[Consequence]:
     if not new_owner:
-        text = _("The UID stays reserved. Only a new SMB user of the same name would get the files.")
+        text = _("The UID stays reserved. A new user of the same name gets the files only as the same person.")
         yield Consequence(Severity.INFO, _("The Unix user and its files are kept"), text)
         return
     text = _(

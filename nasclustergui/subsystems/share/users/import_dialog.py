@@ -13,7 +13,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.local.files import read_file
 from nasclustergui.subsystems.share.table import ShareDialogContext
+from nasclustergui.subsystems.share.users.dialogs import same_person_box
 from nasclustergui.subsystems.share.users.import_plans import ImportRow, plan_import_users, preview_import
+from nasclustergui.subsystems.share.users.namesakes import has_namesake
 from nasclustergui.subsystems.share.users.user_list import MAX_FILE_BYTES, columns_hint, parse_user_list
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.jobs.background_reader import LatestQuery
@@ -38,10 +40,12 @@ class ImportUsersDialog(FormDialog):
         self._query = LatestQuery(context.reader, self)
         self._preview = _Preview()
         self.file = PathField(_("CSV file"), _("Import users"), columns_hint())
-        self.file.edit.textChanged.connect(lambda _text: self._load())
+        self.file.edit.textChanged.connect(self._load_other_file)
+        self.same_person = same_person_box()
+        self.same_person.clicked.connect(lambda _is_checked: self._load())
         self.table = build_table(_("Import preview"), _columns(), flat=True)
         reload_button = button(_("Read again"), icon="refresh-cw", on_click=self._load)
-        self.build_layout(self.file, stretched(self.table), buttons=[reload_button])
+        self.build_layout(self.file, stretched(self.table), self.same_person, buttons=[reload_button])
         self.file.edit.setFocus()
         self._load()
 
@@ -50,26 +54,34 @@ class ImportUsersDialog(FormDialog):
             raise InvalidInput(self._preview.refusal)
         return self._preview.plan
 
+    def _load_other_file(self, _path: str) -> None:
+        self.same_person.setChecked(False)
+        self._load()
+
     def _load(self) -> None:
         path = self.file.edit.text().strip().strip('"')  # Windows copies a path with quotation marks.
         self._query.cancel()
         self._show_preview(_Preview(refusal=_("Reading the file…") if path else _("Select a file.")))
         if path:
-            self._query.start(partial(self._read_preview, path), self._show_preview, self._show_error)
+            read = partial(self._read_preview, path, are_same_people=self.same_person.isChecked())
+            self._query.start(read, self._show_preview, self._show_error)
 
-    def _read_preview(self, path: str, _manager: object, _job: Job) -> _Preview:
+    def _read_preview(self, path: str, _manager: object, _job: Job, *, are_same_people: bool) -> _Preview:
         user_list = parse_user_list(read_file(path, MAX_FILE_BYTES))
-        rows = tuple(preview_import(self._state, user_list))
+        rows = tuple(preview_import(self._state, user_list, are_same_people=are_same_people))
         try:
-            return _Preview(rows, plan_import_users(self._state, user_list, self._cluster_name))
+            plan = plan_import_users(self._state, user_list, self._cluster_name, are_same_people=are_same_people)
         except InvalidInput as error:
-            return _Preview(rows, refusal=str(error))
+            return _Preview(rows, refusal=error.message_with_hint)
+        return _Preview(rows, plan)
 
     def _show_error(self, error: NasError) -> None:
         self._show_preview(_Preview(refusal=error.message_with_hint))
 
     def _show_preview(self, preview: _Preview) -> None:
         self._preview = preview
+        has_namesakes = any(has_namesake(self._state, row.user.name) for row in preview.rows)
+        self.same_person.setVisible(has_namesakes or self.same_person.isChecked())
         self.table.update_rows(build_rows(_columns(), preview.rows, key=lambda row: str(row.user.line)))
         self.refresh()
 
@@ -85,7 +97,10 @@ def _columns() -> list[Column[ImportRow]]:
 
 
 def _details(row: ImportRow) -> str:
-    return _("Joins {groups}").format(groups=", ".join(row.joined_groups)) if row.joined_groups else row.error
+    details = [_("Not the deleted user of this name")] if row.has_deleted_namesake else []
+    if row.joined_groups:
+        details.append(_("Joins {groups}").format(groups=", ".join(row.joined_groups)))
+    return row.error or " · ".join(details)
 
 
 def _status(row: ImportRow) -> tuple[DisplayState, str]:

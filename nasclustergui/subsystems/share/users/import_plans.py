@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from itertools import starmap
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
@@ -25,11 +26,14 @@ from nasclustergui.subsystems.share.users.model import (
     NON_SYSTEM_ID_RANGE,
     ClusterAccount,
     account_nodes,
+    is_being_imported,
     is_id_reservation,
     is_limiting_group,
     shares_referencing_account,
 )
+from nasclustergui.subsystems.share.users.namesakes import find_former_name, release_names, with_renamed_users
 from nasclustergui.subsystems.share.users.steps import (
+    end_import_step,
     ensure_accounts_steps,
     find_unix_user,
     full_names_steps,
@@ -48,6 +52,7 @@ class ImportRow:
     joined_groups: tuple[str, ...] = ()
     error: str = ""
     gets_full_name: bool = False
+    has_deleted_namesake: bool = False
 
     @property
     def is_changed(self) -> bool:
@@ -57,13 +62,16 @@ class ImportRow:
 class _Import:
     """Applies the rows to a predicted state, so that each sees the names and IDs that the others take."""
 
-    def __init__(self, state: ShareState, users: Sequence[ListedUser]) -> None:
+    def __init__(self, state: ShareState, users: Sequence[ListedUser], *, are_same_people: bool) -> None:
         require_all_members(state)
         self.admin_node = require_admin_node(state)
         self.state = state
         self.steps: list[Step] = []
         self.consequences: list[Consequence] = []
         self.new_groups: list[str] = []
+        self._renamed: set[str] = set()
+        self.unfinished: dict[str, list[str]] = {}  # By node, the users that `is_being_imported` marks
+        self._are_same_people = are_same_people
         self._requested_ids = {user.uid for user in users if user.uid is not None}
         self._first_lines = {user.name: user.line for user in reversed(users)}
         self.rows = [self._apply(user) for user in users]
@@ -75,6 +83,9 @@ class _Import:
             return ImportRow(user, error=_("This user is already in line {line}.").format(line=first_line))
         account = self.admin_node.samba_account(user.name)
         is_new = account is None
+        for node in account_nodes(self.state):
+            if (present := node.user(user.name)) and not is_new and is_being_imported(node, present):
+                self.unfinished.setdefault(node.name, []).append(user.name)
         try:
             if is_new:
                 self._add_user(user)
@@ -82,9 +93,15 @@ class _Import:
                 self._require_same_id(user)
             joined = tuple(group for group in user.groups if self._join(user.name, group))
         except InvalidInput as error:
-            return ImportRow(user, error=str(error))
+            return ImportRow(user, error=error.message_with_hint)
         gets_full_name = bool(user.full_name) and not (account and account.full_name)
-        return ImportRow(user, is_new=is_new, joined_groups=joined, gets_full_name=gets_full_name)
+        return ImportRow(
+            user,
+            is_new=is_new,
+            joined_groups=joined,
+            gets_full_name=gets_full_name,
+            has_deleted_namesake=user.name in self._renamed,
+        )
 
     def _require_same_id(self, listed: ListedUser) -> None:
         user = self.admin_node.user(listed.name)
@@ -95,11 +112,24 @@ class _Import:
         if listed.password is None:
             raise InvalidInput(_("A new user needs a password."))
         validate_password(listed.password)
+        if not self._are_same_people:
+            self._release_name(listed)
         nodes = account_nodes(self.state)
         user, group = plans.choose_unix_user(nodes, listed.name, listed.uid, avoided_ids=self._requested_ids)
-        self.steps += [step for node in nodes for step in ensure_accounts_steps(node, [user], [group])]
+        is_marked = group.name == user.name
+        for node in nodes:
+            self.steps += ensure_accounts_steps(node, [user], [group], is_imported=is_marked)
+            present = node.user(user.name)
+            if is_being_imported(node, present) if present else is_marked:
+                self.unfinished.setdefault(node.name, []).append(user.name)
         self.consequences += plans.unix_user_consequences(self.state, user)
         self.state = with_login(with_accounts(self.state, [group], users=[user]), user.name)
+
+    def _release_name(self, listed: ListedUser) -> None:
+        nodes = account_nodes(self.state)
+        if former_name := find_former_name(nodes, listed.name, listed.uid):
+            self._renamed.add(listed.name)
+            self.state = with_renamed_users(self.state, {listed.name: former_name})
 
     def _join(self, user: str, name: str) -> bool:
         """Add the user to the group, which is created if necessary. Return whether that changes anything."""
@@ -117,14 +147,17 @@ class _Import:
         return bool(steps)
 
 
-def preview_import(state: ShareState, user_list: UserList) -> list[ImportRow]:
-    return _Import(state, user_list.users).rows
+def preview_import(state: ShareState, user_list: UserList, *, are_same_people: bool = False) -> list[ImportRow]:
+    return _Import(state, user_list.users, are_same_people=are_same_people).rows
 
 
 @rebuildable_from_fresh_state
-def plan_import_users(state: ShareState, user_list: UserList, cluster: str) -> Plan:
-    """Raises InvalidInput, whose details name every bad row, or AlreadyInEffect."""
-    result = _Import(state, user_list.users)
+def plan_import_users(state: ShareState, user_list: UserList, cluster: str, *, are_same_people: bool = False) -> Plan:
+    """Plan the import. With `are_same_people`, new users get the Unix users of their names, such as deleted ones.
+
+    Raises InvalidInput, whose details name every bad row, or AlreadyInEffect.
+    """
+    result = _Import(state, user_list.users, are_same_people=are_same_people)
     _reject_bad_rows(result.rows)
     changed = [row for row in result.rows if row.is_changed]
     if not changed:
@@ -135,20 +168,24 @@ def plan_import_users(state: ShareState, user_list: UserList, cluster: str) -> P
     revocation = revoke_users(state, limited, keep_sessions=False)
     title = ngettext("Import {n} user", "Import {n} users", len(changed)).format(n=len(changed))
     passwords = (password_step(result.admin_node.name, user.name, user.password) for user in new_users if user.password)
+    release = release_names(state, {} if are_same_people else {user.name: user.uid for user in new_users})
+    completion = in_parallel(title, starmap(end_import_step, result.unfinished.items()))
     steps = (
+        *release.steps,
         *as_stage(_("Create the accounts and memberships on all nodes"), in_parallel(title, result.steps)),
         *revocation.steps,
-        *as_stage(_("Set the passwords"), passwords),
+        *as_stage(_("Set the passwords"), (*passwords, *completion)),
         *full_names_steps(
             result.admin_node, {row.user.name: row.user.full_name for row in changed if row.gets_full_name}
         ),
     )
     consequences = (
         *_list_consequences(user_list, result),
+        *release.consequences,
         *result.consequences,
         *revocation.consequences,
         *plans.remaining_sessions(state, [row.user.name for row in existing if row.user.name not in limited]),
-        *_gain_consequences(state, result.state, [user.name for user in new_users]),
+        *_gain_consequences(release.state, result.state, [user.name for user in new_users]),
         *_group_consequences(result),
     )
     undo = _("Delete the new users and groups, and remove the new memberships.")

@@ -9,7 +9,7 @@ from operator import attrgetter
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.stored import stored_as
-from nasclustergui.subsystems.share.model import LocalGroup, LoginRefusal, ShareNode, ShareState
+from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, LoginRefusal, ShareNode, ShareState
 from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES
 from nasclustergui.subsystems.share.smb.parameters import USER_LISTS, parse_list
 
@@ -65,6 +65,20 @@ def id_reservation(number: int) -> LocalGroup:
 
 def is_id_reservation(group: LocalGroup) -> bool:
     return group.name == id_reservation(group.gid).name
+
+
+def is_deleted_user(node: ShareNode, user: LocalUser) -> bool:
+    """Return whether the Unix user is what a deleted SMB user leaves: without a login, and with a private group."""
+    group = node.group(user.name)
+    has_private_group = group is not None and group.gid == user.gid
+    is_regular = user.uid in NON_SYSTEM_ID_RANGE and not user.has_shell
+    return is_regular and has_private_group and not node.samba_account(user.name)
+
+
+def is_being_imported(node: ShareNode, user: LocalUser) -> bool:
+    """Until an import has set the passwords, it lists its users as members of their private groups."""
+    group = node.group(user.name)
+    return group is not None and group.gid == user.gid and user.name in group.members and not user.has_shell
 
 
 def account_inputs(state: ShareState) -> object:

@@ -34,6 +34,7 @@ from nasclustergui.subsystems.share.users.model import (
     smb_groups,
     smb_users,
 )
+from nasclustergui.subsystems.share.users.namesakes import release_names
 from nasclustergui.subsystems.share.users.steps import (
     account_postcondition,
     account_state_step,
@@ -84,12 +85,16 @@ def plan_add_user(
     groups: tuple[str, ...] = (),
     uid: int | None = None,
     full_name: str = "",
+    is_same_person: bool = False,
 ) -> Plan:
-    """Plan a new SMB user. A regular Unix user of that name is reused with its ID."""
-    nodes = require_all_members(state)
+    """Plan a new SMB user. Only with `is_same_person`, or its `uid`, is a Unix user of that name reused."""
     admin_node = require_admin_node(state)
     validate_account_name(name)
     validate_password(password)
+    is_newcomer = not (is_same_person or admin_node.samba_account(name))
+    release = release_names(state, {name: uid} if is_newcomer else {})
+    state = release.state
+    nodes = require_all_members(state)
     user, primary_group = choose_unix_user(nodes, name, uid)
     joined = [_with_members(require_account(smb_groups(state), group), [name]) for group in dict.fromkeys(groups)]
     steps = [step for node in nodes for step in ensure_accounts_steps(node, [user], [primary_group, *joined])]
@@ -97,6 +102,7 @@ def plan_add_user(
         raise name_taken_error(name) if steps else _already_exists(name)
     after = with_login(with_accounts(state, [primary_group, *joined], users=[user]), name)
     consequences = [
+        *release.consequences,
         *unix_user_consequences(state, user),
         *login_consequences(state, after, name),
         *membership_consequences([name], groups),
@@ -104,7 +110,7 @@ def plan_add_user(
     title = _("Add SMB user {name}").format(name=name)
     creation = as_stage(_("Create the account on all nodes"), in_parallel(title, steps))
     naming = full_names_steps(admin_node, {name: full_name}) if (full_name := parse_full_name(full_name)) else []
-    all_steps = (*creation, password_step(admin_node.name, name, password), *naming)
+    all_steps = (*release.steps, *creation, password_step(admin_node.name, name, password), *naming)
     effect = effects.new_user_effect(name, groups)
     plan = account_plan(title, cluster, all_steps, consequences, effect=effect, undo=_("Delete the user."))
     return replace(plan, affected_endpoints=endpoints_admitting_others(state, after))
@@ -250,7 +256,7 @@ def plan_delete_user(state: ShareState, name: str, cluster: str, *, new_owner: s
         consequences.append(
             Consequence(Severity.WARN, warning, _("Remove them later with “share group set --remove”."))
         )
-    undo = _("Add the user again, with a new password and the same groups.")
+    undo = _("Add the user again as the same person, with a new password and the same groups.")
     if new_owner:
         undo = _(
             "The transfer of the files cannot be undone: they stay with {owner}, even if you add {name} again. "
@@ -426,7 +432,7 @@ def _inheritance_consequence(state: ShareState, name: str) -> Consequence:
         sentences.append(_("Groups: {names}").format(names=", ".join(groups)))
     if homes := [f"{share.name}/{name}" for share in state.shares if share.has_user_directories]:
         sentences.append(_("Private directories, if they exist: {paths}").format(paths=", ".join(homes)))
-    text = join_sentences(*sentences, _("For a different person, choose another name."))
+    text = join_sentences(*sentences)
     title = _("The Unix user {name} already exists").format(name=name)
     return Consequence(Severity.WARN, title, text, access_effect=AccessEffect.WIDENS)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import chain
 
@@ -22,6 +22,7 @@ from nasclustergui.subsystems.share.users.model import (
     align_ids_advice,
     groups_in_use,
     id_reservation,
+    is_deleted_user,
     is_id_reservation,
     smb_groups,
     smb_users,
@@ -33,6 +34,7 @@ printf '%s\\n' "$line" "$line" | smbpasswd -s -a -- "$1"
 """
 _SET_FULL_NAMES = 'while [ $# -gt 0 ]; do pdbedit --user="$1" --fullname="$2" >/dev/null || exit; shift 2; done'
 _REMOVE_GROUP = '! getent group -- "$1" || groupdel -- "$1"'  # userdel may have removed it already.
+_END_IMPORT = 'for user; do gpasswd --delete "$user" -- "$user" >/dev/null || exit; done'
 _GROUP_ID = 'getent group -- "$1" | cut -d: -f3'
 _MEMBERSHIP_COUNT = 'getent group -- "$1" | cut -d: -f4 | tr , "\\n" | grep -Fx -- "$2" | wc -l'
 
@@ -115,15 +117,42 @@ def _release_id_step(node: str, number: int) -> Step:
     return replace(step, undo_command=reserve_id_step(node, number).command)
 
 
-def _add_user_step(node: str, user: LocalUser) -> Step:
+def _add_user_step(node: str, user: LocalUser, *, is_imported: bool) -> Step:
     title = _("Create Unix user {name} without a login").format(name=user.name)
     no_login = ("--no-create-home", "--home-dir", "/nonexistent", "--shell", "/usr/sbin/nologin")
-    command = Command(("useradd", "--uid", str(user.uid), "--gid", str(user.gid), *no_login, "--", user.name))
+    groups = ("--gid", str(user.gid), *(("--groups", user.name) if is_imported else ()))
+    command = Command(("useradd", "--uid", str(user.uid), *groups, *no_login, "--", user.name))
     text = _("{name} has the ID {id}").format(name=user.name, id=user.uid)
     step = Step(title, node, command, DRIVER, undo_command=Command(("userdel", "--", user.name)))
     return step.with_postconditions(
         command_succeeds(text, Command(("id", "-u", "--", user.name)), expected_output=str(user.uid))
     )
+
+
+def end_import_step(node: str, names: Sequence[str]) -> Step:
+    """Return the step that removes the mark of `is_being_imported`."""
+    command = shell(_END_IMPORT, *names, timeout=60.0 + len(names))
+    reason = _("gpasswd fails if it cannot change a group.")
+    return Step(_("Mark the new users as complete"), node, command, DRIVER, unverified_reason=reason)
+
+
+def rename_user_steps(node: ShareNode, name: str, new_name: str) -> Iterator[Step]:
+    """Yield the steps that rename a Unix user and its private group. Both keep their ID."""
+    names = {"name": name, "new_name": new_name}
+    if user := node.user(name):
+        title = _("Rename Unix user {name} to {new_name}").format(**names)
+        rename = Command(("usermod", "--login", new_name, "--", name))
+        undo = Command(("usermod", "--login", name, "--", new_name))
+        text = _("{name} has the ID {id}").format(name=new_name, id=user.uid)
+        has_id = command_succeeds(text, Command(("id", "-u", "--", new_name)), expected_output=str(user.uid))
+        yield Step(title, node.name, rename, DRIVER, undo_command=undo).with_postconditions(has_id)
+    if group := node.group(name):
+        title = _("Rename group {name} to {new_name}").format(**names)
+        rename = Command(("groupmod", "--new-name", new_name, "--", name))
+        undo = Command(("groupmod", "--new-name", name, "--", new_name))
+        text = _("{name} has the ID {id}").format(name=f"@{new_name}", id=group.gid)
+        has_id = command_succeeds(text, shell(_GROUP_ID, new_name), expected_output=str(group.gid))
+        yield Step(title, node.name, rename, DRIVER, undo_command=undo).with_postconditions(has_id)
 
 
 def membership_step(node: str, group: str, user: str, *, is_member: bool) -> Step:
@@ -142,7 +171,9 @@ def membership_step(node: str, group: str, user: str, *, is_member: bool) -> Ste
     )
 
 
-def ensure_accounts_steps(node: ShareNode, users: Iterable[LocalUser], groups: Sequence[LocalGroup]) -> Iterator[Step]:
+def ensure_accounts_steps(
+    node: ShareNode, users: Iterable[LocalUser], groups: Sequence[LocalGroup], *, is_imported: bool = False
+) -> Iterator[Step]:
     """Yield the steps that create what the node lacks. Raises InvalidInput if a name or ID is used otherwise there."""
     group_ids = {group.name: group.gid for group in node.groups}
     user_ids = {user.name: user.uid for user in node.users}
@@ -155,7 +186,7 @@ def ensure_accounts_steps(node: ShareNode, users: Iterable[LocalUser], groups: S
             yield _add_group_step(node.name, group)
     for user in users:
         if _is_missing(node.name, user.name, user.uid, existing=user_ids):
-            yield _add_user_step(node.name, user)
+            yield _add_user_step(node.name, user, is_imported=is_imported)
     for group in groups:
         present = node.group(group.name)
         for member in group.members:
@@ -186,6 +217,7 @@ def find_unix_user(nodes: Iterable[ShareNode], name: str) -> tuple[LocalUser, Lo
 def copy_accounts_steps(state: ShareState, node: ShareNode, *, with_unused: bool = False) -> tuple[Step, ...]:
     """Return the steps that give a node the SMB users and groups that it lacks, with their IDs and memberships.
 
+    Deleted users are included, so that their IDs and names stay known after every node has been replaced.
     `with_unused` adds the other regular groups that all nodes share, and the users that shares act as.
     """
     nodes = account_nodes(state)
@@ -202,6 +234,7 @@ def copy_accounts_steps(state: ShareState, node: ShareNode, *, with_unused: bool
             and taken_ids.isdisjoint(group.ids_by_node.values())
         ]
     entries = [entry for name in dict.fromkeys(names) if (entry := find_unix_user(nodes, name))]
+    entries += _missing_deleted_users(nodes, node, other_names=names)
     groups = [group for _user, group in entries]
     for group in wanted_groups:
         # If the node has both the group and the user, the membership may have been revoked on purpose.
@@ -212,3 +245,19 @@ def copy_accounts_steps(state: ShareState, node: ShareNode, *, with_unused: bool
         *ensure_accounts_steps(node, [user for user, _group in entries], groups),
         *_reservation_steps(node, reserved - {group.gid for group in groups}),
     )
+
+
+def _missing_deleted_users(
+    sources: Sequence[ShareNode], node: ShareNode, *, other_names: Collection[str]
+) -> Iterator[tuple[LocalUser, LocalGroup]]:
+    """Leave out those whose name or ID is used otherwise on any node, such as a node's own service account."""
+    deleted = {user for source in sources for user in source.users if is_deleted_user(source, user)}
+    users = {user for other in (*sources, node) for user in other.users}
+    groups = {(group.name, group.gid) for other in (*sources, node) for group in other.groups}
+    for user in sorted(deleted, key=lambda user: user.uid):
+        if user.name in other_names or node.user(user.name):
+            continue
+        has_rival_user = any((other.name == user.name or other.uid == user.uid) and other != user for other in users)
+        has_rival_group = any((name == user.name) != (gid == user.gid) for name, gid in groups)
+        if not (has_rival_user or has_rival_group):
+            yield user, LocalGroup(user.name, user.gid)

@@ -1,6 +1,7 @@
 """Who reaches the shares' files, and what plans say about it."""
 
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 import pytest
@@ -232,7 +233,9 @@ def test_expired_password_is_an_outage_that_a_new_one_ends() -> None:
 
 def test_leftovers_of_a_deleted_user_are_named_and_can_be_removed() -> None:
     state = with_nodes(STATE, *NODES, samba_accounts=())
-    assert "Groups: sales" in printed(users.plan_add_user(state, "alice", Secret("new one"), "lab"))
+    add = partial(users.plan_add_user, state, "alice", Secret("new one"), "lab")
+    assert "Groups: sales" in printed(add(is_same_person=True))
+    assert "alice → SMB share sales" not in printed(add())
     assert users.plan_edit_group(state, "sales", "lab", remove=("alice",)).nodes == NODES
 
 

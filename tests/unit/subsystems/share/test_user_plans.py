@@ -16,8 +16,8 @@ from tests.support.shares import NODE, NODE_DOWN, NODES, OFFICE, with_nodes
 PASSWORD = "tulip and anvil"
 
 
-def add_user(state: ShareState = OFFICE, name: str = "carol", password: str = PASSWORD) -> Plan:
-    return plans.plan_add_user(state, name, Secret(password), "lab")
+def add_user(state: ShareState = OFFICE, name: str = "carol", password: str = PASSWORD, **options: bool) -> Plan:
+    return plans.plan_add_user(state, name, Secret(password), "lab", **options)
 
 
 def new_ids(plan: Plan) -> dict[str, str]:
@@ -51,11 +51,11 @@ def test_id_is_free_on_all_nodes_and_outside_the_domains_range() -> None:
     assert new_ids(add_user(state)) == dict.fromkeys(NODES, "8000")
 
 
-def test_existing_unix_user_keeps_its_id_unless_another_has_it() -> None:
+def test_same_person_keeps_the_unix_users_id_unless_another_has_it() -> None:
     state = with_nodes(OFFICE, "node2", users=(*NODE.users, LocalUser("carol", uid=1000, gid=100)))
-    assert new_ids(add_user(state)) == {"node1": "1000", "node3": "1000"}
+    assert new_ids(add_user(state, is_same_person=True)) == {"node1": "1000", "node3": "1000"}
     with pytest.raises(InvalidInput, match="on node3, dave has the ID 1000"):
-        add_user(with_nodes(state, "node3", users=(LocalUser("dave", uid=1000, gid=100),)))
+        add_user(with_nodes(state, "node3", users=(LocalUser("dave", uid=1000, gid=100),)), is_same_person=True)
 
 
 def test_while_a_node_is_down_users_can_be_deleted_but_not_added() -> None:
