@@ -175,10 +175,11 @@ class Writer:
         self.folder = f"w{time.time_ns():x}"
         self.acknowledged_at: dict[str, float] = {}
         mode = "flush" if flushes else "close"
-        self._arguments = (address, share, SMB_USER, SMB_PASSWORD, self.folder, mode, str(interval), str(repetitions))
+        arguments = (address, share, SMB_USER, SMB_PASSWORD, self.folder, mode, str(interval), str(repetitions))
+        self._argv = ("/usr/bin/python3", "-B", str(WRITER), *arguments)
 
     def __enter__(self) -> Self:
-        argv = hub_command(self._lab.paths, ("/usr/bin/python3", "-B", str(WRITER), *self._arguments))
+        argv = hub_command(self._lab.paths, self._argv)
         self._process = subprocess.Popen(argv, stdout=subprocess.PIPE, text=True, cwd=REPOSITORY)
         self._reader = threading.Thread(target=self._record)
         self._reader.start()

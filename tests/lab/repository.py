@@ -16,7 +16,7 @@ PACKAGE_GROUPS = (
     "ctdb ethtool fio nfs-ganesha nfs-ganesha-gluster nfs-ganesha-vfs samba samba-vfs-glusterfs samba-vfs-modules",
     "python3-samba rclone rsync",
 )
-CEPH_GROUP = "btrfs-progs ceph-common ceph-mgr ceph-mon ceph-osd ceph-volume python3-rados python3-rbd"
+CEPH_GROUP = "btrfs-progs ceph-common ceph-mgr ceph-mon ceph-osd ceph-volume python3-rados python3-rbd tcc"
 
 
 def ensure_repository(*, with_ceph: bool = False) -> Path:

@@ -26,7 +26,7 @@ DEBIAN13_PACKAGES = (
     "util-linux", "xfsprogs",
     "ceph-mds", "ceph-mgr", "ceph-mon", "ceph-osd", "ceph-volume", "radosgw",
     "ctdb", "ethtool", "fio", "nfs-ganesha", "nfs-ganesha-gluster", "nfs-ganesha-vfs", "samba", "samba-vfs-glusterfs",
-    "btrfs-progs",
+    "btrfs-progs", "tcc",
 )  # fmt: skip
 # The releases that users get next, with the core utilities and the sudo that Ubuntu uses.
 TESTING_PACKAGES = (

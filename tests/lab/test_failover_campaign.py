@@ -24,5 +24,5 @@ def lab() -> Iterator[Lab]:
 
 
 @pytest.mark.parametrize("event", EVENTS)
-def test_no_flushed_file_is_lost(lab: Lab, event: str) -> None:
+def test_no_confirmed_change_is_lost(lab: Lab, event: str) -> None:
     assert run_event(lab, event).failures == []

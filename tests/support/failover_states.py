@@ -134,6 +134,7 @@ TROUBLES = {
     "Failover volume fast is nearly full": with_holder(space=replace(SPACE, available=10 * GIB)),
     "Failover volume fast has little room for further files": with_holder(space=replace(SPACE, metadata_available=0)),
     "Ceph has too little room for the failover volumes": with_holder(pool=PoolSpace(20 * GIB, 50 * GIB)),
+    "A crash can lose closed files on failover volumes": with_holder(flushes_changes=False),
     "A crash of node2 could lose more than the last moments of volume fast": with_holder(limits_unwritten_data=False),
     "A GlusterFS volume and a failover volume are both named fast": with_nodes(
         HEALTHY, *NODES, volumes=(*NODE.volumes, PoolVolume("fast"))

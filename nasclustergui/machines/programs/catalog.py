@@ -21,6 +21,7 @@ _NFS_EVENTS = "/etc/ctdb/events/legacy/09.nascluster-nfs.script"
 _FAILOVER = "/usr/local/lib/nascluster-volume"
 FAILOVER_EVENTS = "/etc/ctdb/events/legacy/09.nascluster-volumes.script"
 _FAILOVER_DROP_IN = f"{UNITS_DIR}/ctdb.service.d/nascluster-volumes.conf"
+_FAILOVER_SAMBA_DROP_IN = f"{UNITS_DIR}/smbd.service.d/nascluster-volumes.conf"
 _SUBVOLUMES = "/usr/local/lib/nascluster-subvolumes"
 _HOMES = "/usr/local/lib/nascluster-homes"
 _RESCUE = "/usr/local/lib/nascluster-rescue"
@@ -230,20 +231,21 @@ NFS_EVENTS = NodeProgram(
 FAILOVER_AGENT = NodeProgram(
     name="volume",
     title=N_("Agent for failover volumes"),
-    version=3,
+    version=4,
     own_files=lambda: {
-        **_copies(_FAILOVER, "failover", "nascluster-volume", "nascluster_volume/*.py"),
+        **_copies(_FAILOVER, "failover", "nascluster-volume", "nascluster_volume/*.py", "flush/*.[ch]"),
         **_copies(UNITS_DIR, "failover", "nascluster-volume@.service", "nascluster-nfs@.service"),
         **_copies(_FAILOVER, "failover", "nascluster-scrub", "nascluster_scrub/*.py"),
         **_copies(UNITS_DIR, "failover", "nascluster-scrub@.service"),
         _FAILOVER_DROP_IN: resource_text("failover", "ctdb.conf"),
+        _FAILOVER_SAMBA_DROP_IN: resource_text("failover", "smbd.conf"),
         FAILOVER_EVENTS: resource_text("failover", "events.sh"),
     },
     main_file=f"{_FAILOVER}/nascluster-volume",
-    paths=(_FAILOVER, FAILOVER_EVENTS, _FAILOVER_DROP_IN),
+    paths=(_FAILOVER, FAILOVER_EVENTS, _FAILOVER_DROP_IN, _FAILOVER_SAMBA_DROP_IN),
     units=("nascluster-volume@*", "nascluster-nfs@*", "nascluster-scrub@*"),
     services=("nascluster-volume@*.service", "nascluster-nfs@*.service"),
-    packages=("python3", "python3-rados", "python3-rbd", "ceph-common", "btrfs-progs"),
+    packages=("python3", "python3-rados", "python3-rbd", "ceph-common", "btrfs-progs", "tcc"),
     in_use_test="ls /etc/nascluster-volumes/*.json",
     removal_command="failover-volume delete",
 )

@@ -87,6 +87,7 @@ def backup_services() -> Iterator[BackupService]:
             "smbclient",
             "acl",
             "btrfs-progs",
+            "tcc",
         ),
         ports=(SAMBA,),
         in_use_test=f"test -s {NODES_FILE} || timeout 20 pdbedit -L | grep :",

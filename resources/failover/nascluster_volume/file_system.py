@@ -14,7 +14,8 @@ from nascluster_node.names import PROBES
 from nascluster_volume.device import Mapping
 from nascluster_volume.volume import Volume, VolumeError
 
-# A closed file reaches the pool with the next commit. With inline files, flushoncommit can deadlock on a clone.
+# What nobody flushes reaches the pool with the next commit.
+# With inline files, flushoncommit can deadlock on a clone.
 MOUNT_OPTIONS = "noatime,nodev,nosuid,commit=1,flushoncommit,max_inline=0,discard=async"
 MAX_UNWRITTEN_BYTES = 64 << 20
 _FILE_SYSTEMS = Path("/sys/fs/btrfs")

@@ -12,6 +12,8 @@ from typing import Any
 
 from nascluster_node.commands import CommandError, run_command
 
+from nascluster_volume.flush_library import GANESHA_LIBRARY
+
 _SECONDS = 4
 _BUS_CONFIG = """<busconfig><listen>{address}</listen><auth>EXTERNAL</auth>
 <policy user="root"><allow own="*"/><allow send_destination="*"/><allow receive_sender="*"/></policy></busconfig>
@@ -33,10 +35,10 @@ class Ganesha:
             output.readline()
         # The epoch tells clients to resend uncommitted writes, so it must differ from that of the previous holder.
         epoch = str(random.randrange(1, 2**31))
-        log = f"/var/log/ganesha/volume-{directory.name}.log"
+        log_file = f"/var/log/ganesha/volume-{directory.name}.log"
         self._process = subprocess.Popen(
-            ("ganesha.nfsd", "-F", "-f", self._file, "-L", log, "-p", directory / "pid", "-E", epoch),
-            env={**os.environ, "DBUS_SYSTEM_BUS_ADDRESS": self._bus_address},
+            ("ganesha.nfsd", "-F", "-f", self._file, "-L", log_file, "-p", directory / "pid", "-E", epoch),
+            env={**os.environ, "DBUS_SYSTEM_BUS_ADDRESS": self._bus_address, "LD_PRELOAD": str(GANESHA_LIBRARY)},
         )
 
     def has_ended(self) -> bool:

@@ -11,10 +11,12 @@ from nascluster_node.files import write_json
 from nascluster_node.metrics import format_sample, write_metrics
 
 from nascluster_volume.file_system import Space
+from nascluster_volume.flush_library import samba_has_library
 from nascluster_volume.pool import PoolSpace
 from nascluster_volume.volume import RUNTIME, Volume
 
 _REWRITE_SECONDS = 10
+_SAMBA_CHECK_SECONDS = 3
 
 
 class Phase(str, Enum):
@@ -37,6 +39,7 @@ class Status:
     ceph_error: str = ""
     is_given_up: bool = False
     limits_unwritten_data: bool = True
+    flushes_changes: bool = True
     size: int = 0
     space: Space | None = None
     pool: PoolSpace | None = None
@@ -48,6 +51,7 @@ class Reporter:
         self.status = Status()
         self._published: dict[str, object] = {}
         self._published_at = 0.0
+        self._next_samba_check = 0.0
 
     def enter(self, phase: Phase, error: str = "") -> None:
         if (phase, error) != (self.status.phase, self.status.error):
@@ -58,8 +62,11 @@ class Reporter:
 
     def publish(self) -> None:
         """Write the status if it has changed, and often enough that a reader can tell a stopped agent."""
-        fields = asdict(self.status)
         now = time.monotonic()
+        if now >= self._next_samba_check:
+            self._next_samba_check = now + _SAMBA_CHECK_SECONDS
+            self.status.flushes_changes = samba_has_library()
+        fields = asdict(self.status)
         if fields == self._published and now - self._published_at < _REWRITE_SECONDS:
             return
         self._published = fields

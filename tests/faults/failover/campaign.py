@@ -22,6 +22,7 @@ from tests.lab.failover_cluster import (
     unfenced_mappings,
     wait_until_recovered,
 )
+from tests.lab.office_worker import OfficeWorker
 from tests.lab.paths import LabPaths
 from tests.lab.services.failover_volume import ADDRESS, VOLUME
 from tests.lab.services.shares import SMB_USER
@@ -33,18 +34,13 @@ DEFAULT_DRAWS = 100
 
 @dataclass
 class Outcome:
-    """`loss_seconds` is the time from the first to the last unflushed file that was lost."""
-
     event: str
     outage_seconds: float = 0.0
-    flushed_files: int = 0
-    lost_unflushed_files: int = 0
-    loss_seconds: float = 0.0
+    confirmed_changes: int = 0
     failures: list[str] = field(default_factory=list)
 
     def __str__(self) -> str:
-        figures = f"outage {self.outage_seconds:.1f} s, {self.flushed_files} flushed files, "
-        figures += f"{self.lost_unflushed_files} unflushed ones lost within {self.loss_seconds:.1f} s"
+        figures = f"outage {self.outage_seconds:.1f} s, {self.confirmed_changes} confirmed changes"
         return "\n  ".join((f"{self.event}: {'FAILED' if self.failures else 'passed'}; {figures}", *self.failures))
 
 
@@ -83,7 +79,8 @@ def run_event(lab: Lab, name: str) -> Outcome:
     """Raises LabError if the cluster does not recover, since no further event could be judged then."""
     event = EVENTS[name]
     outcome = Outcome(name)
-    writers = [Writer(lab, volume, flushes=flushes) for volume in VOLUMES for flushes in (True, False)]
+    writers = [Writer(lab, volume, flushes=True) for volume in VOLUMES]
+    writers += [OfficeWorker(lab, volume, volume=volume) for volume in VOLUMES]
 
     def wait_for_service() -> None:
         for writer in writers:
@@ -96,7 +93,7 @@ def run_event(lab: Lab, name: str) -> Outcome:
         time.sleep(3)
         with event.apply(lab, holder(lab, VOLUME)):
             if event.keeps_service:
-                time.sleep(3)  # A holder that has lost Ceph still acknowledges unflushed files for a moment.
+                time.sleep(3)  # Until the fault has taken effect
                 wait_for_service()
                 for volume in VOLUMES:
                     if len(clients := unfenced_mappings(lab, volume)) > 1:
@@ -104,7 +101,7 @@ def run_event(lab: Lab, name: str) -> Outcome:
         wait_until_recovered(lab)
         wait_for_service()
     for writer in writers:
-        _judge_files(writer, outcome, is_lossless=event.is_lossless)
+        _judge_files(writer, outcome)
     outcome.failures += filter(None, (file_system_errors(lab, volume) for volume in VOLUMES))
     if outcome.failures:
         outcome.failures.append(agent_logs(lab))
@@ -113,18 +110,11 @@ def run_event(lab: Lab, name: str) -> Outcome:
     return outcome
 
 
-def _judge_files(writer: Writer, outcome: Outcome, *, is_lossless: bool) -> None:
-    lost = writer.lost_files()
-    if writer.flushes:
-        outcome.flushed_files += len(writer.acknowledged_at)
-        outcome.outage_seconds = max(outcome.outage_seconds, writer.longest_outage())
-    elif lost:
-        outcome.lost_unflushed_files += len(lost)
-        times = [writer.acknowledged_at[name] for name in lost]
-        outcome.loss_seconds = max(outcome.loss_seconds, times[-1] - times[0])
-    if lost and (writer.flushes or is_lossless):
-        kind = "flushed" if writer.flushes else "closed"
-        outcome.failures.append(f"{len(lost)} {kind} files are lost from {writer.share}, such as {lost[0]}")
+def _judge_files(writer: Writer, outcome: Outcome) -> None:
+    outcome.confirmed_changes += len(writer.acknowledged_at)
+    outcome.outage_seconds = max(outcome.outage_seconds, writer.longest_outage())
+    if lost := writer.lost_files():
+        outcome.failures.append(f"{len(lost)} confirmed changes are lost from {writer.share}, such as {lost[:5]}")
 
 
 def run_campaign(

@@ -14,24 +14,24 @@ from tests.lab.procs import wait_until
 from tests.lab.services.failover_volume import ADDRESS, MOUNT_POINT, VOLUME
 from tests.lab.smb_cluster import run_app, smbclient
 
+CEPH_PORTS = ("3300", "6789", "6800-7568")
 STALL_SECONDS = 50  # Longer than any wait of an agent
 
 
 class Event(NamedTuple):
-    """`is_lossless`: even unflushed files must survive. `keeps_service`: clients must get through while it lasts."""
+    """`keeps_service`: clients must get through while it lasts."""
 
     apply: Callable[[Lab, int], AbstractContextManager[None]]
-    is_lossless: bool
     keeps_service: bool
 
 
 EVENTS: dict[str, Event] = {}
 
 
-def event(*, is_lossless: bool = False, keeps_service: bool = True):
+def event(*, keeps_service: bool = True):
     def register(function: Callable[[Lab, int], Iterator[None]]):
         manager = contextmanager(function)
-        EVENTS[function.__name__.replace("_", "-")] = Event(manager, is_lossless, keeps_service)
+        EVENTS[function.__name__.replace("_", "-")] = Event(manager, keeps_service)
         return manager
 
     return register
@@ -89,7 +89,7 @@ def power_cut(lab: Lab, holder: int) -> Iterator[None]:
         yield
 
 
-@event(is_lossless=True)
+@event()
 def power_cut_of_standby(lab: Lab, holder: int) -> Iterator[None]:
     with without_power(lab, others(lab, holder)[0]):
         yield
@@ -128,6 +128,37 @@ def partition(lab: Lab, holder: int) -> Iterator[None]:
         lab.sh(holder, " && ".join(f"ip route del {route}" for route in routes))
 
 
+@contextmanager
+def without_ceph(lab: Lab, n: int) -> Iterator[None]:
+    """Clients and CTDB still reach the node."""
+    rules = [f"ipproto tcp {end} {ports} blackhole" for end in ("sport", "dport") for ports in CEPH_PORTS]
+    lab.sh(n, " && ".join(f"ip rule add {rule}" for rule in rules))
+    try:
+        yield
+    finally:
+        lab.sh(n, " && ".join(f"ip rule del {rule}" for rule in rules))
+
+
+@event()
+def cut_off_from_ceph(lab: Lab, holder: int) -> Iterator[None]:
+    with without_ceph(lab, holder):
+        yield
+
+
+@event(keeps_service=False)
+def cut_off_and_fenced(lab: Lab, holder: int) -> Iterator[None]:
+    """The clients are still waiting for the holder when it learns of its fence, and its flushes fail."""
+    mappings = lab.sh(holder, "cat /sys/bus/rbd/devices/*/client_addr").stdout.split()
+    with without_ceph(lab, holder):
+        time.sleep(2)
+        for mapping in mappings:
+            lab.exec(others(lab, holder)[0], "ceph", "osd", "blocklist", "add", mapping, timeout=200)
+        yield
+    is_mapped = f"grep -qxF {mappings[0]} /sys/bus/rbd/devices/*/client_addr"
+    if not wait_until(lambda: lab.sh(holder, is_mapped, check=False).returncode != 0, RECOVERY_SECONDS, pause=1):
+        raise LabError("the holder keeps its fenced mapping")
+
+
 @event()
 def freeze(lab: Lab, holder: int) -> Iterator[None]:
     lab.freeze(holder)
@@ -155,13 +186,13 @@ def hung_device(lab: Lab, holder: int) -> Iterator[None]:
         lab.exec(holder, "pkill", "-CONT", "-f", "^[^ ]*stand-in-rbd-file", check=False)
 
 
-@event(is_lossless=True)
+@event()
 def killed_ctdb(lab: Lab, holder: int) -> Iterator[None]:
     lab.exec(holder, "pkill", "-KILL", "-x", "ctdbd")
     yield
 
 
-@event(is_lossless=True)
+@event()
 def killed_samba(lab: Lab, holder: int) -> Iterator[None]:
     lab.exec(holder, "systemctl", "kill", "--signal=KILL", "smbd")
     try:
@@ -170,7 +201,7 @@ def killed_samba(lab: Lab, holder: int) -> Iterator[None]:
         lab.exec(holder, "systemctl", "restart", "smbd")
 
 
-@event(is_lossless=True)
+@event()
 def killed_agent(lab: Lab, holder: int) -> Iterator[None]:
     lab.exec(holder, "systemctl", "kill", "--signal=KILL", "nascluster-volume@*")
     yield
@@ -183,21 +214,21 @@ def stopped_agent(lab: Lab, holder: int) -> Iterator[None]:
         yield
 
 
-@event(is_lossless=True, keeps_service=False)
+@event(keeps_service=False)
 def no_quorum(lab: Lab, holder: int) -> Iterator[None]:
     with stopped(lab, others(lab, holder), "ceph-mon.target"):
         yield
         time.sleep(STALL_SECONDS)
 
 
-@event(is_lossless=True, keeps_service=False)
+@event(keeps_service=False)
 def no_osds(lab: Lab, holder: int) -> Iterator[None]:
     with stopped(lab, others(lab, holder), "ceph-osd.target"):
         yield
         time.sleep(STALL_SECONDS)
 
 
-@event(is_lossless=True, keeps_service=False)
+@event(keeps_service=False)
 def move_without_osds(lab: Lab, holder: int) -> Iterator[None]:
     """CTDB moves the address whatever Ceph's state. The next holder must wait for the unmount."""
     with no_osds(lab, holder):
@@ -206,20 +237,20 @@ def move_without_osds(lab: Lab, holder: int) -> Iterator[None]:
         yield
 
 
-@event(is_lossless=True)
+@event()
 def move(lab: Lab, holder: int) -> Iterator[None]:
     run_app(lab, "failover-volume", "move", VOLUME, "--yes")
     yield
 
 
-@event(is_lossless=True)
+@event()
 def move_during_takeover(lab: Lab, holder: int) -> Iterator[None]:
     for n in others(lab, holder):
         move_address(lab, n)
     yield
 
 
-@event(is_lossless=True)
+@event()
 def reboot(lab: Lab, holder: int) -> Iterator[None]:
     boot_id = ("cat", "/proc/sys/kernel/random/boot_id")
     before = lab.exec(holder, *boot_id).stdout
@@ -236,7 +267,7 @@ def reboot(lab: Lab, holder: int) -> Iterator[None]:
     yield
 
 
-@event(is_lossless=True, keeps_service=False)
+@event(keeps_service=False)
 def full_volume(lab: Lab, holder: int) -> Iterator[None]:
     filler = f"{MOUNT_POINT}/filler"
     reserve = f"for n in $(seq 30); do fallocate -l $((1 << (30 - n / 2))) {filler}$n; done"

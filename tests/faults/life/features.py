@@ -53,18 +53,13 @@ def add_accounts(office: Office) -> None:
     office.change(f"share group create sales --member={SMB_USER}")
 
 
-def _flush_option(office: Office) -> str:
-    """smbclient does not flush, and a failover volume promises only flushed files after a power cut."""
-    return "--flush-writes" if office.storage.is_failover else ""
-
-
 def add_team_share(office: Office) -> None:
-    options = f"--user=@sales --size-limit={SIZE_LIMIT_MIB}MiB {_flush_option(office)}"
+    options = f"--user=@sales --size-limit={SIZE_LIMIT_MIB}MiB"
     office.change(f"share create {TEAM_SHARE} {office.storage.volume} {options}")
 
 
 def add_windows_share(office: Office) -> None:
-    options = f"--purpose=windows --admin={SHARE_ADMIN} {_flush_option(office)}"
+    options = f"--purpose=windows --admin={SHARE_ADMIN}"
     office.change(f"share create {WINDOWS_SHARE} {office.storage.volume} {options}")
 
 

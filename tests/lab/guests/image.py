@@ -16,7 +16,7 @@ DEBIAN12_PACKAGES = (
 )  # fmt: skip
 HOLDER_PACKAGES = (
     "acl", "attr", "btrfs-progs", "ceph-osd", "ceph-volume", "ctdb", "dbus", "e2fsprogs", "ethtool", "iproute2", "kmod",
-    "lvm2", "openssh-server", "procps", "samba", "sudo", "systemd", "systemd-sysv", "udev",
+    "lvm2", "openssh-server", "procps", "samba", "sudo", "systemd", "systemd-sysv", "tcc", "udev",
 )  # fmt: skip
 
 

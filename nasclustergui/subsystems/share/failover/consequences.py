@@ -21,12 +21,10 @@ def recommended_memory(osd_count: int) -> int:
 
 def durability_consequence() -> Consequence:
     text = _(
-        "If its node crashes, files that were closed without a flush can be missing or incomplete, without an error. "
-        "That concerns the last seconds. If Ceph is slow, clients must wait once 64 MiB are unwritten. "
-        "Flushed files are safe. "
-        "A share can flush every write, which is much slower."
+        "Closed files, renames and deletions then survive a crash of the node, but creating small files is slower. "
+        "A share for scratch data can have fast writes instead."
     )
-    return Consequence(Severity.WARN, _("A crash can lose the last moments of a failover volume"), text)
+    return Consequence(Severity.INFO, _("Each change is flushed to Ceph before it is confirmed"), text)
 
 
 def backup_consequence() -> Consequence:
@@ -55,8 +53,7 @@ def expectation_consequences(pool: PoolFacts, nodes: Mapping[str, HolderFacts]) 
     if slow := [name for name, node in nodes.items() if 0 < node.link_megabits <= _SLOW_LINK_MEGABITS]:
         title = _("The network of {nodes} has 1 Gbit/s or less").format(nodes=summarize_names(slow))
         yield Consequence(Severity.INFO, title, _("Each write crosses it about three times. Ceph advises 10 Gbit/s."))
-    text = _("Clients that flush every file, as Macs do, gain in listing and reading, but hardly in writing.")
-    yield Consequence(Severity.INFO, _("Small files and large folders are fast"), text)
+    yield Consequence(Severity.INFO, _("Reading small files and listing large folders is fast"))
 
 
 def timeouts_consequence() -> Consequence:

@@ -7,7 +7,9 @@ from collections.abc import Iterator
 from nasclustergui.core.i18n import _
 from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
+from nasclustergui.subsystems.share.failover.consequences import durability_consequence
 from nasclustergui.subsystems.share.failover.facts import PACKAGES
+from nasclustergui.subsystems.share.failover.flush_library import samba_restart_consequence
 from nasclustergui.subsystems.share.failover.model import AgentPhase
 from nasclustergui.subsystems.share.failover.steps import agent_installation_steps, definition_steps
 from nasclustergui.subsystems.share.model import ShareState
@@ -17,7 +19,9 @@ def failover_needs(state: ShareState) -> Iterator[NodeNeed]:
     for volume in state.failover_volumes.values():
         for node in (node.name for node in state.clustered_nodes if not node.error):
             agent = volume.agents.get(node)
-            if agent and agent.definition == volume.definition and agent.phase is not AgentPhase.SILENT:
+            is_working = agent and agent.definition == volume.definition and agent.phase is not AgentPhase.SILENT
+            flushes_changes = agent and agent.flushes_changes
+            if is_working and flushes_changes:
                 continue
             yield NodeNeed(
                 key=f"share/failover/{volume.name}/{node}",
@@ -29,4 +33,5 @@ def failover_needs(state: ShareState) -> Iterator[NodeNeed]:
                     *agent_installation_steps(node),
                     *definition_steps(node, volume.definition, restart=True),
                 ),
+                consequences=() if flushes_changes else (samba_restart_consequence(), durability_consequence()),
             )

@@ -12,6 +12,7 @@ from nasclustergui.subsystems.share.availability import is_holder_unread
 from nasclustergui.subsystems.share.ctdb.health import OUTAGE_PROBLEM_KEY
 from nasclustergui.subsystems.share.domain.settings import is_active_directory_member, volume_dns_name
 from nasclustergui.subsystems.share.failover.faults import agent_fault, outage_reason
+from nasclustergui.subsystems.share.failover.flush_library import flush_problems
 from nasclustergui.subsystems.share.failover.model import AgentPhase, FailoverVolume, agent_unit
 from nasclustergui.subsystems.share.failover.status import is_being_mounted
 from nasclustergui.subsystems.share.model import ShareState
@@ -31,6 +32,7 @@ def failover_problems(state: ShareState) -> Iterator[Problem]:
         yield from _setting_problems(state, volume)
         yield from _scrub_problems(volume)
     yield from _pool_problems(state)
+    yield from flush_problems(state)
     if state.failover_volumes:
         from nasclustergui.subsystems.share.failover.rescue.health import rescue_problems
 

@@ -138,6 +138,7 @@ class VolumeAgent:
         ceph_error: Why its last request to Ceph has failed.
         is_given_up: Whether the volume has failed on two nodes, so that no other one fetches it.
         limits_unwritten_data: Whether the kernel caps the clients' data that is only in memory.
+        flushes_changes: False while its Samba runs without the library that flushes each change.
         size: The image's, or 0 if it is unknown.
     """
 
@@ -148,6 +149,7 @@ class VolumeAgent:
     ceph_error: str = ""
     is_given_up: bool = False
     limits_unwritten_data: bool = True
+    flushes_changes: bool = True
     size: int = 0
     space: VolumeSpace | None = None
     pool: PoolSpace | None = None

@@ -43,6 +43,7 @@ def parse_agents(data: Mapping[str, Any]) -> Iterator[VolumeAgent]:
             ceph_error=status["ceph_error"],
             is_given_up=status["is_given_up"],
             limits_unwritten_data=status["limits_unwritten_data"],
+            flushes_changes=status.get("flushes_changes", False),  # An agent before version 4 has no library.
             size=status["size"],
             space=space and VolumeSpace(space["size"], space["used"], space["available"], space["metadata_available"]),
             pool=pool and PoolSpace(pool["stored"], pool["available"]),

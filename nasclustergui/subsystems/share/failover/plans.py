@@ -23,6 +23,7 @@ from nasclustergui.subsystems.share.domain.volume_names import name_removal_step
 from nasclustergui.subsystems.share.failover import consequences, steps, validation
 from nasclustergui.subsystems.share.failover.addresses import address_addition, address_removal, usable_address
 from nasclustergui.subsystems.share.failover.facts import PACKAGES
+from nasclustergui.subsystems.share.failover.flush_library import samba_restart_consequence
 from nasclustergui.subsystems.share.failover.model import (
     FailoverVolumeSpec,
     VolumeDefinition,
@@ -104,12 +105,14 @@ def failover_volume_steps(
     )
     *earlier, last = all_steps
     siblings = [volume.name for volume in state.volumes_at(definition.address) if volume.name != spec.name]
+    restarts_samba = is_first_volume and any(node.smbd_running for node in state.clustered_nodes)
     notes = (
         consequences.backup_consequence(),
         consequences.durability_consequence(),
         consequences.address_consequence(definition.address, siblings),
         *consequences.expectation_consequences(facts.pool, {node.name: node.holder for node in nodes}),
         *([consequences.timeouts_consequence()] if may_shorten else ()),
+        *([samba_restart_consequence()] if restarts_samba else ()),
         *serving.consequences,
     )
     mounted = last.with_postconditions(steps.is_mounted(spec.name, names))

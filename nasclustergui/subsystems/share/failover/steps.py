@@ -19,6 +19,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.share.failover.checks import VolumeIsMounted
 from nasclustergui.subsystems.share.failover.facts import PoolFacts
+from nasclustergui.subsystems.share.failover.flush_library import flush_library_step
 from nasclustergui.subsystems.share.failover.model import DEFINITION_FORMAT, DEFINITIONS, VolumeDefinition, agent_unit
 from nasclustergui.subsystems.share.model import DRIVER, ShareState
 from nasclustergui.subsystems.share.subvolumes.parameters import needs_maintenance
@@ -60,6 +61,7 @@ def agent_installation_steps(node: str) -> Iterator[Step]:
     is_enabled = command_succeeds(_("CTDB runs the event script"), Command(("test", "-x", FAILOVER_EVENTS)))
     enable = Step(_("Enable CTDB's event script for failover volumes"), node, command, driver="nodes")
     yield enable.with_postconditions(is_enabled)
+    yield flush_library_step(node)
 
 
 def definition_steps(node: str, definition: VolumeDefinition, *, restart: bool = False) -> Iterator[Step]:

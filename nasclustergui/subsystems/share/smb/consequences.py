@@ -25,6 +25,12 @@ def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
     if spec.flush_writes and not current.flush_writes:
         text = _("A crash then loses no finished write, but small files are written several times slower.")
         yield Consequence(Severity.INFO, _("Every write is flushed"), text)
+    if spec.fast_writes and not current.fast_writes:
+        text = _(
+            "Files that were closed in the last seconds can then be missing or incomplete, without an error. "
+            "Saved documents, renames and deletions can be undone. A client that moved files here has deleted them."
+        )
+        yield Consequence(Severity.WARN, _("With fast writes, a crash of the volume's node loses files"), text)
     if spec.purpose is SharePurpose.TIME_MACHINE and not spec.has_limit and current.purpose is not spec.purpose:
         text = _("It uses all the space that it gets, so give it a volume of its own.")
         yield Consequence(Severity.WARN, _("Time Machine can fill the volume"), text)

@@ -76,6 +76,7 @@ class _ShareForm(FormDialog):
                 "audit": QCheckBox(_("Log who deletes or renames files")),
                 "previous_versions": QCheckBox(_("Previous versions from snapshots")),
                 "flush_writes": QCheckBox(_("Flush every write")),
+                "fast_writes": QCheckBox(_("Fast writes, which a crash can lose")),
             },
             {
                 "read_only": QCheckBox(_("Read-only")),
@@ -138,6 +139,12 @@ class _ShareForm(FormDialog):
         self.fields["user_limit"].setVisible(self._has_user_directories)
         self.switches["common_group"].setEnabled(spec.purpose.allows_common_group or spec.common_group)
         self.refresh()
+
+    def _offer_fast_writes(self, volume: str) -> None:
+        switch = self.switches["fast_writes"]
+        is_offered = volume in self._state.failover_volumes
+        switch.setVisible(is_offered)
+        switch.setChecked(is_offered and switch.isChecked())
 
     def refresh(self) -> None:
         super().refresh()
@@ -225,6 +232,8 @@ class CreateShareDialog(_ShareForm):
         self._build_form(self.add_field("purpose", _("Purpose"), self.purpose), as_widget(location))
         self.purpose.currentIndexChanged.connect(self._apply_preset)
         self._apply_preset()
+        self.volume.currentIndexChanged.connect(lambda: self._offer_fast_writes(self.volume.currentData()))
+        self._offer_fast_writes(self.volume.currentData())
         self.name.setFocus()
 
     def _preset(self) -> ShareSpec:
@@ -264,6 +273,7 @@ class EditShareDialog(_ShareForm):
             self._initial["user_limit"] = None
         self._volume = share.gluster_volume
         self._build_form()
+        self._offer_fast_writes(share.volume)
         self._show_fields_for(spec)
 
     def make_plan(self) -> Plan:

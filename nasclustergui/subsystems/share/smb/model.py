@@ -47,6 +47,7 @@ class ShareSpec:
         size_limit: In bytes, or 0 for none.
         flat_recycle_bin: Whether the bin has no folders, so that it works on a full share. A size limit implies it.
         flush_writes: Whether each write is on the disks before the client gets its answer.
+        fast_writes: Whether a failover volume confirms closed files and other changes before they are on the disks.
         user_limit: The bytes that each private directory may hold, or 0 for no limit. It implies a flat bin too.
         hidden: Whether the server's list of shares leaves it out. It can still be reached by its name.
         hide_from_others: Whether that list has it only for the users who may connect.
@@ -78,6 +79,7 @@ class ShareSpec:
     hidden: bool = False
     hide_from_others: bool = False
     hide_unreadable: bool = False
+    fast_writes: bool = False
 
     @property
     def has_limit(self) -> bool:

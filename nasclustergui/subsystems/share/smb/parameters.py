@@ -50,6 +50,9 @@ HIDE_UNREADABLE = "hide unreadable"
 USER_LISTS = ("invalid users", "valid users", "read list", "write list", "admin users")
 ENCRYPTION = "server smb encrypt"
 SYNC_ALWAYS = "sync always"
+# resources/failover/flush/samba.c recognizes a share with fast writes when Samba looks for this path.
+_FAST_WRITES_PARAMETER = "fileid:nolock_paths"
+_FAST_WRITES_MARK = ".nascluster-fast-writes"
 _LIST_ITEM = re.compile(r'(?:"[^"]*"|[^\s,;"])+')
 ALLOW_EXECUTE = "acl allow execute always"  # Also for files without an execute bit, such as those from NFS clients
 # Samba grants full access, which many programs ask for, only to those who have all of rwx.
@@ -125,6 +128,7 @@ def share_spec(share: SmbShare) -> ShareSpec:
         size_limit=size_limit(share),
         flat_recycle_bin=has_flat_bins(share),
         flush_writes=parse_smb_bool(share.parameter_value(SYNC_ALWAYS)),
+        fast_writes=_FAST_WRITES_MARK in parse_list(share.parameter_value(_FAST_WRITES_PARAMETER)),
         user_limit=user_limit(share),
         hidden=not parse_smb_bool(share.parameter_value(BROWSEABLE, "yes")),
         hide_from_others=parse_smb_bool(share.parameter_value(SHARE_ENUM)),
@@ -265,6 +269,7 @@ def _managed_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
         USER_LIMIT: str(spec.user_limit or ""),
         **_optional(subvolume_parameters.size_parameters(share), enabled=spec.has_limit),
         **_switch(share, SYNC_ALWAYS, is_on=spec.flush_writes),
+        _FAST_WRITES_PARAMETER: _fast_writes_value(share, spec),
         **_switch(share, BROWSEABLE, is_on=not spec.hidden, default=True),
         **_switch(share, SHARE_ENUM, is_on=spec.hide_from_others),
         **_switch(share, HIDE_UNREADABLE, is_on=spec.hide_unreadable),
@@ -286,6 +291,13 @@ def _vfs_modules(share: SmbShare, spec: ShareSpec) -> list[str]:
     if spec.audit != current.audit:
         modules = _with_module(modules, "full_audit", enabled=spec.audit)
     return modules
+
+
+def _fast_writes_value(share: SmbShare, spec: ShareSpec) -> str:
+    paths = [path for path in parse_list(share.parameter_value(_FAST_WRITES_PARAMETER)) if path != _FAST_WRITES_MARK]
+    if spec.fast_writes and share.is_on_failover_volume:
+        paths.append(_FAST_WRITES_MARK)
+    return _format_list(paths)
 
 
 def _switch(share: SmbShare, name: str, *, is_on: bool, default: bool = False) -> dict[str, str]:

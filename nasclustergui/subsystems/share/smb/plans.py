@@ -81,7 +81,7 @@ from nasclustergui.subsystems.share.smb.validation import (
     validate_preset,
     with_account_names,
 )
-from nasclustergui.subsystems.share.storage.interface import ShareStorage, SizeLimitChange
+from nasclustergui.subsystems.share.storage.interface import ShareStorage, SizeLimitChange, StorageFeature
 from nasclustergui.subsystems.share.storage.lookup import storage_named, storage_of
 from nasclustergui.subsystems.share.subvolumes.consequences import (
     kept_snapshot_consequences,
@@ -401,6 +401,8 @@ def _essential(parameters: Mapping[str, str]) -> dict[str, str]:
 
 def require_features(storage: ShareStorage, spec: ShareSpec, current: ShareSpec | None = None) -> None:
     """Refuse to turn on a setting that the volume does not offer."""
+    if spec.fast_writes and (reason := storage.missing_feature_reason(StorageFeature.FAST_WRITES)):
+        raise InvalidInput(reason)
     has_common_bins = spec.recycle_bin and spec.purpose is not SharePurpose.HOMES
     reason = storage.recycle_bin_obstacle(spec.directory.strip("/"))
     if reason and has_common_bins and not (current and current.recycle_bin):

@@ -138,6 +138,8 @@ def validate_changes(current: ShareSpec, spec: ShareSpec, node: ShareNode) -> No
     for network in spec.networks:
         if network not in current.networks:
             _validate_network(network)
+    if spec.fast_writes and spec.flush_writes:
+        raise InvalidInput(_("A share cannot have fast writes and also flush every write."))
     if spec.guest and spec.users and not (current.guest and current.users):
         raise InvalidInput(_("A share with guest access cannot be limited to certain users."), field="users")
     if spec.recycle_days not in (0, current.recycle_days) and not (

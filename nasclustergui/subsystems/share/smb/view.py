@@ -168,5 +168,6 @@ def _share_facts(state: ShareState, share: SmbShare) -> list[Fact]:
         Fact(_("macOS support"), _("yes") if spec.macos else _("no")),
         Fact(_("Encryption required"), _("yes") if spec.require_encryption else _("no")),
         *([Fact(_("Flush every write"), _("yes"))] if spec.flush_writes else []),
+        *([Fact(_("Fast writes"), _("yes"))] if spec.fast_writes else []),
         Fact(_("Defined in"), _("Samba's registry") if share.in_registry else "smb.conf"),
     ]

@@ -34,6 +34,8 @@ _HAS_NO_QUOTA = """quotas=$(gluster --mode=script --xml volume quota "$1" list) 
 
 class GlusterStorage(ShareStorage):
     def missing_feature_reason(self, feature: StorageFeature) -> str:
+        if feature is StorageFeature.FAST_WRITES:
+            return _("Only a share on a failover volume can have fast writes.")
         if feature is StorageFeature.SHARE_SNAPSHOTS:
             return _(
                 "GlusterFS takes snapshots of whole volumes. Use the volume's “Snapshots” tab, or “gluster snapshot”."

@@ -16,6 +16,7 @@ from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
 class StorageFeature(Enum):
     """What not every kind of volume offers."""
 
+    FAST_WRITES = auto()
     SHARE_SNAPSHOTS = auto()
     TUNING = auto()
 

@@ -40,8 +40,10 @@ from nasclustergui.subsystems.share.removal.plans import plan_remove_smb
 from nasclustergui.subsystems.share.round_trips import enable_steps
 from nasclustergui.subsystems.share.smb.connect import server_addresses, server_names
 from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from nasclustergui.subsystems.share.smb.presets import preset_spec
+from nasclustergui.subsystems.share.storage.conversion import convert_share
 from nasclustergui.ui.theme.states import DisplayState
 from tests.plans.failover_volumes import LOGIN, SPEC
 from tests.support import subvolume_states
@@ -293,6 +295,32 @@ def test_share_is_a_source_for_backups() -> None:
 
 def test_share_can_flush_every_write() -> None:
     assert "sync always = yes" in commands(plan_edit_share(HEALTHY, "projects", {"flush_writes": True}, "office"))
+
+
+def test_fast_writes_say_what_a_crash_loses_and_can_be_turned_off() -> None:
+    plan = plan_edit_share(HEALTHY, "projects", {"fast_writes": True}, "office")
+    assert "fileid:nolock_paths = .nascluster-fast-writes" in commands(plan)
+    assert plan.consequences[0].title == "With fast writes, a crash of the volume's node loses files"
+    spec = share_spec(PROJECTS)
+    fast = replace(PROJECTS, parameters=edited_parameters(PROJECTS, replace(spec, fast_writes=True)))
+    assert (spec.fast_writes, share_spec(fast).fast_writes) == (False, True)
+    assert edited_parameters(fast, spec) == PROJECTS.parameters
+    moved = convert_share(fast, "files", "/srv/gluster/files", is_failover=False)
+    assert not share_spec(moved).fast_writes
+
+
+def test_fast_writes_need_a_failover_volume_and_exclude_flushing_every_write() -> None:
+    with pytest.raises(InvalidInput, match="Only a share on a failover volume"):
+        plan_create_share(HEALTHY, ShareSpec("scratch", "files", "scratch", fast_writes=True), "office")
+    with pytest.raises(InvalidInput, match="cannot have fast writes and also flush"):
+        plan_edit_share(HEALTHY, "projects", {"fast_writes": True, "flush_writes": True}, "office")
+
+
+def test_node_whose_samba_does_not_flush_needs_the_library_and_a_restart() -> None:
+    (need,) = failover_needs(with_holder(flushes_changes=False))
+    assert need.node == "node2"
+    assert any("try-restart smbd" in " ".join(step.command.argv) for step in need.steps)
+    assert need.consequences[0].title == "Samba restarts on each node in turn"
 
 
 def test_clients_are_given_the_name_only_once_it_is_registered() -> None:
