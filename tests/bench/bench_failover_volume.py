@@ -52,6 +52,7 @@ def run() -> Iterator[Figure]:
             yield from rates(lab)
             yield flushed_files(lab)
         yield from outages(lab)
+        run_app(lab, "share", "set", FAILOVER.name, "--fast-writes", "--yes")
         yield loss_with_slow_osds(lab)
 
 
@@ -61,6 +62,11 @@ def rates(lab: Lab) -> Iterator[Figure]:
     beside = median_rates(lab, ours, gluster, plain)
     with local_locks(lab):
         alone = median_rates(lab, ours, plain) | {gluster: beside[gluster]}
+        with fast_writes(lab):
+            fast = median_rates(lab, ours, plain)
+    rate, peer_rate = (fast[server][ShareWorkload.SMALL_CREATE] for server in (ours, plain))
+    title = "Create small files with fast writes / single server"
+    yield Figure(title, f"{rate / peer_rate:.2f} ×", detail=f"{rate:.0f} / {peer_rate:.0f} files/s")
     for workload in ShareWorkload:
         goals = GOALS.get(workload, (0, 0))
         for name, peer, goal in zip(("GlusterFS", "single server"), (gluster, plain), goals, strict=True):
@@ -77,6 +83,13 @@ def median_rates(lab: Lab, *servers: ShareServer) -> dict[ShareServer, dict[Shar
         server: {workload: median(run["smb"][workload] for run in runs) for workload in ShareWorkload}
         for server, runs in measure_in_turns(lab, servers, SETTINGS, ROUNDS).items()
     }
+
+
+@contextmanager
+def fast_writes(lab: Lab) -> Iterator[None]:
+    run_app(lab, "share", "set", FAILOVER.name, "--fast-writes", "--yes")
+    yield
+    run_app(lab, "share", "set", FAILOVER.name, "--no-fast-writes", "--yes")
 
 
 @contextmanager
@@ -160,4 +173,4 @@ def loss_with_slow_osds(lab: Lab) -> Figure:
     lost_mib, written_mib = (writer.size_of(names) / 2**20 for names in (lost, writer.acknowledged_at))
     seconds = writer.acknowledged_at[lost[-1]] - writer.acknowledged_at[lost[0]] if lost else 0
     detail = f"of {written_mib:.0f} MiB, from the last {seconds:.1f} s"
-    return Figure("Unflushed files lost in a power cut, 100 ms from the OSDs", f"{lost_mib:.0f} MiB", detail=detail)
+    return Figure("Fast writes lost in a power cut, 100 ms from the OSDs", f"{lost_mib:.0f} MiB", detail=detail)

@@ -27,8 +27,9 @@ def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
         yield Consequence(Severity.INFO, _("Every write is flushed"), text)
     if spec.fast_writes and not current.fast_writes:
         text = _(
-            "Files that were closed in the last seconds can then be missing or incomplete, without an error. "
-            "Saved documents, renames and deletions can be undone. A client that moved files here has deleted them."
+            "Files that were closed in the last seconds can then be missing or incomplete, without an error, "
+            "even if a client has moved them here and deleted the originals. "
+            "Saves, renames and deletions can be undone."
         )
         yield Consequence(Severity.WARN, _("With fast writes, a crash of the volume's node loses files"), text)
     if spec.purpose is SharePurpose.TIME_MACHINE and not spec.has_limit and current.purpose is not spec.purpose:
