@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from contextlib import ExitStack
 
 import pytest
@@ -35,6 +36,11 @@ def office(cluster: Lab) -> Lab:
     create_user(cluster, SMB_USER)
     run_app(cluster, "share", "create", "sales", VOLUME, "--recycle-bin", "--yes")
     run_app(cluster, "share", "create", "scratch", VOLUME, "--fast-writes", "--yes")
+    run_app(cluster, "share", "create", "builds", VOLUME, f"--admin={SMB_USER}", "--yes")  # libnfs creates mode 600.
+    add_backports(cluster, *cluster.spec.numbers)
+    run_app(cluster, "share", "nfs", "setup", "--yes")
+    location = (f"--volume={VOLUME}", "--directory=builds")
+    run_app(cluster, "share", "nfs", "create", "builds", *location, "--rw=10.77.0.1", "--owner=everyone", "--yes")
     return cluster
 
 
@@ -60,11 +66,17 @@ def test_only_a_share_with_fast_writes_answers_while_the_device_hangs(office: La
     def is_confirmed(share: str, name: str) -> bool:
         return smbclient(office, ADDRESS, f"put /etc/hostname {name}", share=share, seconds=8).returncode == 0
 
+    def is_confirmed_over_nfs(name: str) -> bool:
+        program = f"from tests.lab.nfs_client import NfsClient; NfsClient('{ADDRESS}', '/builds').mkdir('/{name}')"
+        return office.hub("timeout", "8", sys.executable, "-c", program, check=False).returncode == 0
+
+    assert wait_until(lambda: is_confirmed_over_nfs("before"), 120, pause=1)
     assert is_confirmed("sales", "before")
     assert is_confirmed("scratch", "before")
     office.sh(n, f"sync -f {MOUNT_POINT} && pkill -STOP -f '^[^ ]*stand-in-rbd-file'")
     try:
         assert is_confirmed("scratch", "meanwhile")
+        assert not is_confirmed_over_nfs("meanwhile")
         assert not is_confirmed("sales", "meanwhile")
     finally:
         office.exec(n, "pkill", "-CONT", "-f", "^[^ ]*stand-in-rbd-file")
@@ -82,11 +94,7 @@ def test_fenced_holder_confirms_nothing(office: Lab) -> None:
 
 
 def test_power_cut_loses_nothing_over_smb_or_nfs(office: Lab) -> None:
-    run_app(office, "share", "create", "builds", VOLUME, "--yes")
-    add_backports(office, *office.spec.numbers)
-    run_app(office, "share", "nfs", "setup", "--yes")
-    location = (f"--volume={VOLUME}", "--directory=builds")
-    run_app(office, "share", "nfs", "create", "builds", *location, "--rw=10.77.0.1", "--owner=everyone", "--yes")
+    wait_until_recovered(office)
     workers = [OfficeWorker(office, "sales", interval=0), OfficeWorker(office, "builds", interval=0, export="/builds")]
     with ExitStack() as power_cut:
         with ExitStack() as working:
