@@ -62,7 +62,8 @@ class ImportRow:
 class _Import:
     """Applies the rows to a predicted state, so that each sees the names and IDs that the others take."""
 
-    def __init__(self, state: ShareState, users: Sequence[ListedUser], *, are_same_people: bool) -> None:
+    def __init__(self, state: ShareState, user_list: UserList, *, are_same_people: bool) -> None:
+        users = user_list.users
         require_all_members(state)
         self.admin_node = require_admin_node(state)
         self.state = state
@@ -71,6 +72,7 @@ class _Import:
         self.new_groups: list[str] = []
         self._renamed: set[str] = set()
         self.unfinished: dict[str, list[str]] = {}  # By node, the users that `is_being_imported` marks
+        self._has_password_column = user_list.has_password_column
         self._are_same_people = are_same_people
         self._requested_ids = {user.uid for user in users if user.uid is not None}
         self._first_lines = {user.name: user.line for user in reversed(users)}
@@ -110,7 +112,8 @@ class _Import:
 
     def _add_user(self, listed: ListedUser) -> None:
         if listed.password is None:
-            raise InvalidInput(_("A new user needs a password."))
+            hint = "" if self._has_password_column else _("The list has no column Password. Add one.")
+            raise InvalidInput(_("A new user needs a password."), hint=hint)
         validate_password(listed.password)
         if not self._are_same_people:
             self._release_name(listed)
@@ -148,7 +151,7 @@ class _Import:
 
 
 def preview_import(state: ShareState, user_list: UserList, *, are_same_people: bool = False) -> list[ImportRow]:
-    return _Import(state, user_list.users, are_same_people=are_same_people).rows
+    return _Import(state, user_list, are_same_people=are_same_people).rows
 
 
 @rebuildable_from_fresh_state
@@ -157,7 +160,7 @@ def plan_import_users(state: ShareState, user_list: UserList, cluster: str, *, a
 
     Raises InvalidInput, whose details name every bad row, or AlreadyInEffect.
     """
-    result = _Import(state, user_list.users, are_same_people=are_same_people)
+    result = _Import(state, user_list, are_same_people=are_same_people)
     _reject_bad_rows(result.rows)
     changed = [row for row in result.rows if row.is_changed]
     if not changed:
@@ -212,6 +215,9 @@ def _list_consequences(user_list: UserList, result: _Import) -> Iterator[Consequ
     if user_list.has_guessed_passwords:
         text = _("If the file has another encoding, those with special characters will not work. Save it as UTF-8.")
         yield Consequence(Severity.WARN, _("The passwords are read as Windows-1252"), text)
+    if user_list.has_formed_logins:
+        text = _("To choose them yourself, add a column User.")
+        yield Consequence(Severity.WARN, _("The user names are formed from the first and last names"), text)
     if user_list.ignored_columns:
         yield Consequence(Severity.WARN, _("Ignored columns"), printable(", ".join(user_list.ignored_columns)))
     if created := [row.user.name for row in result.rows if row.is_new]:

@@ -14,6 +14,15 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.text import decode_text
 from nasclustergui.local.text_encoding import to_utf8
+from nasclustergui.subsystems.share.users.list_columns import (
+    ListColumn,
+    can_form_logins,
+    find_columns,
+    full_name_of,
+    is_blocked,
+    login_of,
+    normalize,
+)
 from nasclustergui.subsystems.share.users.validation import parse_full_name, validate_account_name
 
 MAX_FILE_BYTES = 2**20
@@ -21,18 +30,10 @@ MAX_USERS = 500
 _SEPARATORS = ",;\t|"
 _MAX_TITLE_LINES = 50
 _WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
-# Each column's titles, the best first. Beside "User", a column "Name" holds the person's last or full name.
-_TITLES = {
-    "user": ("username", "user", "login", "samaccountname", "benutzername", "benutzer", "anmeldename", "name"),
-    "password": ("password", "passwort", "kennwort"),
-    "groups": ("groups", "group", "gruppen", "gruppe"),
-    "uid": ("uid", "uidnumber"),
-    "full_name": ("fullname", "displayname", "realname", "vollständigername", "vollername", "anzeigename"),
-    "first_name": ("firstname", "givenname", "vorname"),
-    "last_name": ("lastname", "surname", "nachname", "familienname", "name"),
-}
 # What a spreadsheet makes of a long number, or of a text that starts with "=".
 _CONVERTED_VALUE = re.compile(r"\d([.,]\d+)?E\+\d+|#(NAME\?|VALUE!|WERT!|REF!|N/A)")
+# What Google and PowerShell export in place of a password
+_HIDDEN_PASSWORD = re.compile(r"\*+|System\.Security\.SecureString")
 
 
 @dataclass(frozen=True)
@@ -50,11 +51,18 @@ class ListedUser:
 
 @dataclass(frozen=True)
 class UserList:
-    """`has_guessed_passwords` says that the file is not in Unicode, and that this matters for a password."""
+    """The rows of a file.
+
+    Attributes:
+        has_guessed_passwords: Whether the file is not in Unicode, and that matters for a password.
+        has_formed_logins: Whether it has no column for them, so that they are formed from first and last names.
+    """
 
     users: tuple[ListedUser, ...]
     ignored_columns: tuple[str, ...] = ()
     has_guessed_passwords: bool = False
+    has_formed_logins: bool = False
+    has_password_column: bool = True
 
 
 @dataclass(frozen=True)
@@ -62,7 +70,7 @@ class _Header:
     line: int
     separator: str
     titles: Sequence[str]
-    indexes: Mapping[str, int]
+    indexes: Mapping[ListColumn, int]
     is_padded: bool
 
 
@@ -79,22 +87,30 @@ def parse_user_list(content: bytes) -> UserList:
         raise InvalidInput(_("The list must have 1 to {n} users.").format(n=MAX_USERS), field="file")
     ignored = (title for index, title in enumerate(header.titles) if title and index not in header.indexes.values())
     has_special_characters = any(user.password and not user.password.isascii() for user in users)
-    return UserList(users, tuple(ignored), has_guessed_passwords=has_special_characters and text.encode() != content)
+    return UserList(
+        users,
+        tuple(ignored),
+        has_guessed_passwords=has_special_characters and text.encode() != content,
+        has_formed_logins=ListColumn.USER not in header.indexes,
+        has_password_column=ListColumn.PASSWORD in header.indexes,
+    )
 
 
 def _find_header(lines: Sequence[str]) -> _Header:
+    message = ""
     for number, line in enumerate(lines[:_MAX_TITLE_LINES], start=1):
         for separator in _SEPARATORS:
             cells = next(csv.reader([line[: csv.field_size_limit()]], delimiter=separator, skipinitialspace=True))
-            keys = [re.sub(r"[\W_]", "", _normalize(cell)) for cell in cells]
-            found = {column: [title for title in titles if title in keys] for column, titles in _TITLES.items()}
-            indexes = {column: keys.index(titles[0]) for column, titles in found.items() if titles}
-            if indexes.get("last_name") == indexes.get("user"):
-                indexes.pop("last_name", None)
-            if "user" in indexes and len(indexes) > 1:
-                titles = [cell.strip() for cell in cells]
+            indexes = find_columns(cells)
+            titles = [cell.strip() for cell in cells]
+            if ListColumn.USER in indexes or can_form_logins(indexes):
                 return _Header(number, separator, titles, indexes, is_padded=f"{separator} " in line)
-    raise InvalidInput(_("The file has no header row."), hint=columns_hint(), field="file")
+            if indexes:
+                message = _("The header in line {line} has no column for the user name.").format(line=number)
+    if message:
+        raise InvalidInput(message, hint=columns_hint(), field="file")
+    hint = join_sentences(_("Add a first line that names the columns, with the same separator."), columns_hint())
+    raise InvalidInput(_("The file has no header row."), hint=hint, field="file")
 
 
 def columns_hint() -> str:
@@ -118,37 +134,39 @@ def _rows(lines: Sequence[str], header: _Header) -> Iterator[tuple[int, list[str
 
 def _parse_row(line: int, cells: Sequence[str], header: _Header) -> ListedUser:
     values = {column: cells[index] for column, index in header.indexes.items() if index < len(cells)}
-    name = _normalize(values.get("user", ""))
+    name = login_of(values, is_formed=ListColumn.USER not in header.indexes)
     if any(cell.strip() for cell in cells[len(header.titles) :]):
         return ListedUser(line, name="", error=_("The row has more cells than the header."))
     if any(separator in name for separator in _SEPARATORS):  # The name is not shown, since it includes the password.
         return ListedUser(line, name="", error=_("The row has another separator than the header."))
-    entries = (_normalize(entry).removeprefix("@") for entry in re.split(r"[,;|\n]", values.get("groups", "")))
+    entries = (normalize(entry).removeprefix("@") for entry in re.split(r"[,;|\n]", values.get(ListColumn.GROUPS, "")))
     groups = tuple(dict.fromkeys(filter(None, entries)))
     if not name:
         return ListedUser(line, name, error=_("Enter a name."))
-    for column, accounts in (("user", (name,)), ("groups", groups)):
+    for column, accounts in ((ListColumn.USER, (name,)), (ListColumn.GROUPS, groups)):
         try:
             for account in accounts:
                 validate_account_name(account)
         except InvalidInput as error:  # It is not quoted: a stray separator can move part of the password there.
-            text = _("The column “{title}” has an invalid name.").format(title=header.titles[header.indexes[column]])
-            return ListedUser(line, name="" if column == "user" else name, error=join_sentences(text, error.hint))
+            text = _("No user name can be formed from this name. Add a column User.")
+            if column in header.indexes:
+                title = header.titles[header.indexes[column]]
+                text = _("The column “{title}” has an invalid name.").format(title=title)
+            return ListedUser(line, "" if column is ListColumn.USER else name, error=join_sentences(text, error.hint))
+    if is_blocked(values):
+        return ListedUser(line, name, error=_("The list marks this account as disabled. Remove the row."))
+    if values.get(ListColumn.PASSWORD_HASH, "").strip():
+        return ListedUser(line, name, error=_("The password is a hash, which Samba cannot use."))
     try:
-        password = _parse_password(values.get("password", ""))
-        parts = f"{values.get('first_name', '')} {values.get('last_name', '')}"
-        full_name = parse_full_name(values.get("full_name", "").strip() or parts)
-        return ListedUser(line, name, password, groups, _parse_id(values.get("uid", "").strip()), full_name=full_name)
+        password = _parse_password(values.get(ListColumn.PASSWORD, ""))
+        uid = _parse_id(values.get(ListColumn.UID, "").strip())
+        return ListedUser(line, name, password, groups, uid, full_name=parse_full_name(full_name_of(values)))
     except InvalidInput as error:
         return ListedUser(line, name, error=error.message_with_hint)
 
 
-def _normalize(text: str) -> str:
-    return unicodedata.normalize("NFKC", text).strip().lower()
-
-
 def _parse_password(text: str) -> Secret | None:
-    if not text.strip():
+    if not text.strip() or _HIDDEN_PASSWORD.fullmatch(text.strip()):
         return None
     if text != text.strip():
         raise InvalidInput(_("The password begins or ends with a space."))

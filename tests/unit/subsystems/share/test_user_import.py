@@ -134,3 +134,53 @@ def test_existing_user_gets_a_full_name() -> None:
         assert (step.command.argv[-2:], step.undo_command.argv[-2:]) == (("bob", "Bob Berg"), ("bob", ""))
     with pytest.raises(InvalidInput, match="printable"):
         plan_edit_user(OFFICE, "bob", "lab", full_name="Bob\x1b")
+
+
+GOOGLE = (
+    "First Name [Required],Last Name [Required],Email Address [Required],Password [Required],"
+    "Password Hash Function [UPLOAD ONLY],Status [READ ONLY]\nZoë,Müller,zoe@example.com,"
+)
+ENTRA = (
+    "version:v1.0\nName [displayName] Required,User name [userPrincipalName] Required,"
+    "Initial password [passwordProfile] Required,Block sign in (Yes/No) [accountEnabled] Required,"
+    "First name [givenName],Last name [surname]\nZoë Müller,Zoe@example.com,Anvil-77,"
+)
+
+
+@pytest.mark.parametrize(
+    ("content", "login"),
+    [
+        ("Name;Vorname;Passwort\nMüller;Zoë;Anvil-77", "zoe.mueller"),
+        ("Vorname;Nachname;Passwort\nZoë;Müller;Anvil-77", "zoe.mueller"),
+        ("Name,Surname,Password\nZoë,Müller,Anvil-77", "zoe.mueller"),
+        ("Name;Vorname;E-Mail;Passwort\nMüller;Zoë;zm@example.com;Anvil-77", "zm"),
+        ("User,First name,Name,Password\nzoe,Zoë,Zoë Müller,Anvil-77", "zoe"),
+        ("Username,First name,Last name,Display name,Password\nzoe@example.com,Z.,M.,Zoë Müller,Anvil-77", "zoe"),
+        ("#TYPE ADUser\nName,SamAccountName,Enabled,AccountPassword\nZoë Müller,zoe,True,Anvil-77", "zoe"),
+        (f"{GOOGLE}Anvil-77,,Active", "zoe"),
+        (f"{ENTRA}No,,", "zoe"),
+    ],
+)
+def test_other_systems_lists_are_read(content: str, login: str) -> None:
+    (user,) = parse_user_list(content.encode()).users
+    assert (user.name, user.full_name, user.password, user.error) == (login, "Zoë Müller", "Anvil-77", "")
+
+
+@pytest.mark.parametrize(
+    ("content", "cause"),
+    [
+        (f"{GOOGLE}****,,Active", "needs a password"),
+        (f"{GOOGLE}5f4dcc3b,MD5,Active", "is a hash"),
+        (f"{GOOGLE}Anvil-77,,Suspended", "as disabled"),
+        (f"{ENTRA}Yes,,", "as disabled"),
+        ("Display name,User principal name\nZoë,zoe@example.com", "no column Password"),
+        ("Name,Description,Email,Status\nzoe,,zoe@example.com,Normal", "no column Password"),
+        ("zoe\tAnvil-77\tSales\tzoe@example.com", "Add a first line"),
+        ("Full name,Password\nZoë Müller,Anvil-77", "no column for the user name"),
+        ("Name;Vorname;Passwort\n山田;花子;Anvil-77", "Add a column User"),
+    ],
+)
+def test_other_systems_lists_are_refused_with_the_cause(content: str, cause: str) -> None:
+    with pytest.raises(InvalidInput) as refusal:
+        plan(content.encode())
+    assert cause in f"{refusal.value.message_with_hint} {refusal.value.details}"
