@@ -51,10 +51,16 @@ def distant_schedules() -> str:
     return f"--schedule='{day} 01:00' --drill-schedule='{day} 05:00'"
 
 
+def save_sheet(lab: Lab, name: str) -> Path:
+    sheet = lab.paths.root / f"sheet-{name}"
+    sheet.unlink(missing_ok=True)
+    run_json(lab, f"backup recovery-sheet {name} {sheet}")
+    return sheet
+
+
 def assert_sheet_restores(lab: Lab, name: str) -> None:
     """Run the job's recovery sheet on node 1, and compare the result with the volume `data`."""
-    sheet = lab.paths.root / f"sheet-{name}"
-    run_json(lab, f"backup recovery-sheet {name} {sheet}")
+    sheet = save_sheet(lab, name)
     assert sheet.stat().st_mode & 0o077 == 0
     script = f'cd "$(mktemp -d)"\n{sheet.read_text()}diff -r restored/volumes/data/docs /mnt/data/docs'
     lab.exec(1, "unshare", "--mount", "sh", "-ec", script, timeout=300)

@@ -129,5 +129,6 @@ def test_disk_job_in_the_window(cluster: Lab) -> None:
             app.wait(page.jobs.action_set.button(action).isEnabled, "the job to be idle")
             page.jobs.trigger_action(action)
             app.finish(app.agree(app.plan()), WAIT_SECONDS)
-        app.wait(lambda: [(item.job, item.level) for item in page.data.items] == [("usb", "proven")], "the proof")
+        app.wait(lambda: [item.lacks_recovery_sheet for item in page.data.items] == [True], "the proof")
     assert_sheet_restores(cluster, "usb")
+    assert [(item["job"], item["level"]) for item in run_json(cluster, "backup protection")] == [("usb", "proven")]

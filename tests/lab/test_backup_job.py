@@ -21,7 +21,9 @@ def test_create_run_and_drill(cluster: Lab) -> None:
     (job,) = status["backup_jobs"]
     assert job["last_proven_restore"] >= job["last_backup"]
     assert [problem for problem in status["problems"] if problem["key"].startswith("backup/")] == []
+    assert [item["level"] for item in run_json(cluster, "backup protection")] == ["unproven"]
     assert_sheet_restores(cluster, "nightly")
+    assert [item["level"] for item in run_json(cluster, "backup protection")] == ["proven"]
     cluster.exec(1, "systemctl", "is-active", "nascluster-backup-refresh.timer")
     cluster.sh(1, "rm /srv/restic/snapshots/*")
     cluster.exec(1, "systemctl", "start", "nascluster-backup-refresh.service", timeout=WAIT_SECONDS)

@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from nasclustergui.console.exit_codes import Exit
-from tests.lab.backup_commands import distant_schedules, password_option, run_json
+from tests.lab.backup_commands import distant_schedules, password_option, run_json, save_sheet
 from tests.lab.backup_runner import WAIT_SECONDS, disk_target, install_restic, start_rest_server
 from tests.lab.cluster import Lab
 from tests.lab.failover_cluster import Writer, blocklist, holder, mounting_nodes, move_volume, wait_until_recovered
@@ -97,6 +97,7 @@ def test_volume_is_a_problem_until_it_has_a_backup(office: Lab) -> None:
 
     on_holder(office, f"touch new {MOUNT_POINT}/.changed && rm new {MOUNT_POINT}/.changed")
     run_json(office, f"backup drill {JOB} --yes")
+    save_sheet(office, JOB)
     assert protection(office)[FAST_SHARE]["level"] == "proven"
 
 

@@ -8,7 +8,7 @@ import pytest
 
 from tests.lab import inside
 from tests.lab.app import App
-from tests.lab.backup_commands import run_json
+from tests.lab.backup_commands import run_json, save_sheet
 from tests.lab.backup_runner import disk_target
 from tests.lab.cluster import Lab
 from tests.lab.file_restore import (
@@ -82,6 +82,7 @@ def test_job_of_a_share_saves_only_its_folder(cluster: Lab, disk: dict, password
     add_job(cluster, disk, password_file, "create", "part", "--share", SHARE, folder="part")
     for command in ("run", "drill"):
         run_app(cluster, "backup", command, "part", "--yes")
+    save_sheet(cluster, "part")
     items = json.loads(run_app(cluster, "backup", "protection", "--json"))
     levels = {item["name"]: (item["job"], item["level"]) for item in items}
     assert (levels[SHARE], levels[VOLUME][0]) == (("part", "proven"), "usb")
@@ -122,6 +123,7 @@ def test_only_shares_in_the_backup_are_protected(cluster: Lab, disk: dict, app: 
     script = "rm -r again; mkdir again; mv up down; mkdir up; mv down/moved up; touch a a/b; chmod 775 a/b; touch ."
     cluster.exec(1, "sh", "-ec", f"cd {MOUNT_POINT}; {script}")
     run_app(cluster, "backup", "drill", "usb", "--yes")
+    save_sheet(cluster, "usb")
     found = protection(cluster)
     assert [found[name] for name in (VOLUME, SHARE, "deep", "inner")] == [("proven", None, True)] * 4
     assert [found[name] for name in ("later", "again", "moved")] == [("none", "not-backed-up-yet", False)] * 3

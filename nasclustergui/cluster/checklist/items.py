@@ -108,7 +108,7 @@ def _backup_items(state: ClusterState, evidence: ChecklistEvidence) -> tuple[Che
     backups = state.fresh_state_of(BACKUP)
     titles = {
         ChecklistStep.BACKUP: _("File backup"),
-        ChecklistStep.RESTORE: _("Proven restore"),
+        ChecklistStep.RESTORE: _("Restore drill"),
         ChecklistStep.RECOVERY_SHEET: _("Recovery sheet"),
     }
     if backups is None or not backups.readable_nodes:

@@ -12,5 +12,6 @@ def protection_actions() -> list[RowAction]:
     hint = _("Select a volume or share.")
     return [
         RowAction("restore", _("Restore files…"), "history", applies_to=lambda item: item.source, selection_hint=hint),
+        RowAction("sheet", _("Save recovery sheet…"), "file-text", applies_to=lambda item: item.job),
         RowAction("job", _("Show job"), "shield", applies_to=lambda item: item.job),
     ]

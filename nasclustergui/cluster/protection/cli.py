@@ -21,9 +21,10 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.backup.cli.common import read_state, refresh_repositories
+from nasclustergui.subsystems.backup.cli.common import print_missing_sheets, read_state, refresh_repositories
 from nasclustergui.subsystems.backup.cli.settings import creation_plan, edit_plan
 from nasclustergui.subsystems.backup.model import BackupJob, BackupSource, TargetKind
+from nasclustergui.subsystems.backup.subsystem import BACKUP
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.share.subsystem import SHARE
 from nasclustergui.ui.tables.columns import build_text_rows
@@ -38,6 +39,8 @@ def show_protection(session: Session, options: Namespace) -> Exit:
         print_stderr(facts.error)
     items = protection_report(state, facts)
     print_result(options, to_json_data(items), build_text_rows(protection_columns(), items), _("No entries."))
+    if backups := state.state_of(BACKUP):
+        print_missing_sheets(options, backups)
     if gaps := report_gaps(state):
         print_stderr(gaps)
     return Exit.UNREACHABLE if gaps else Exit.OK

@@ -66,6 +66,8 @@ def protection_badge(item: Protection) -> tuple[DisplayState, str]:
     reasons = {NoBackupReason.NOT_YET: _("Not backed up yet"), NoBackupReason.EXCLUDED: _("Excluded")}
     if item.reason and item.level is not ProtectionLevel.JOB_PROBLEM:
         return DisplayState.WARNING, reasons[item.reason]
+    if item.lacks_recovery_sheet:
+        return DisplayState.WARNING, _("No recovery sheet")
     return badges[item.level]
 
 

@@ -15,7 +15,7 @@ from nasclustergui.cluster.protection.patterns import (
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.backup.health import DAMAGE_CAUSES, job_problems
 from nasclustergui.subsystems.backup.model import BackupJob, BackupSource, BackupState, JobStatus, RunKind, SavedSource
-from nasclustergui.subsystems.backup.texts import sources_text
+from nasclustergui.subsystems.backup.texts import missing_sheet_text, sources_text
 
 _LOST_CAUSES = (*DAMAGE_CAUSES, "repository-missing", "saved-after-failed-drill")
 _LEVELS_FROM_WORST = (
@@ -48,8 +48,9 @@ def saved_patterns(saved: SavedSource, job: BackupJob) -> tuple[str, ...] | None
     return None if job.revision else job_patterns(job)
 
 
-def _rank(item: Protection) -> tuple[int, bool, float, bool]:
-    return _LEVELS_FROM_WORST.index(item.level), item.seconds_at_risk is not None, item.last_backup or 0, bool(item.job)
+def _rank(item: Protection) -> tuple[int, bool, bool, float, bool]:
+    level = _LEVELS_FROM_WORST.index(item.level)
+    return level, item.lacks_recovery_sheet, item.seconds_at_risk is not None, item.last_backup or 0, bool(item.job)
 
 
 def _with_job(
@@ -76,7 +77,7 @@ def _with_job(
         return item
     if problem := next(job_problems(backups, status), None):
         details = join_sentences(problem.title, problem.text, "" if item.last_backup else item.details)
-        return replace(item, level=ProtectionLevel.JOB_PROBLEM, details=details)
+        return replace(item, level=ProtectionLevel.JOB_PROBLEM, details=details, lacks_recovery_sheet=False)
     return item
 
 
@@ -106,14 +107,17 @@ def _with_copy(
         details = join_sentences(_("The last backup left out most files of a sample."), _exclusions_text(job))
         return replace(item, level=ProtectionLevel.PARTIAL, details=details)
     is_proven = _is_proven(source, status, saved, folder)
+    lacks_sheet = is_proven and status.lacks_sheet
     notes = (
+        missing_sheet_text(job.name) if lacks_sheet else "",
         _("The job excludes it from now on.") if _leaves_out(job_patterns(job), source, folder) else "",
         _("The last drill does not prove a restore of its files.") if saved.drill_time and not is_proven else "",
         _("The recording does not show how old its folder is.") if folder.is_assumed and source.path else "",
     )
     return replace(
         item,
-        level=ProtectionLevel.PROVEN if is_proven else ProtectionLevel.UNPROVEN,
+        level=ProtectionLevel.PROVEN if is_proven and not lacks_sheet else ProtectionLevel.UNPROVEN,
+        lacks_recovery_sheet=lacks_sheet,
         last_backup=saved.backup_time,
         last_proven_restore=saved.drill_time if is_proven else None,
         seconds_at_risk=None if _is_lost(status) else max(0.0, status.read_at - saved.backup_time),

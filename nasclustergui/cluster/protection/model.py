@@ -72,6 +72,7 @@ class Protection:
         redundancy: Its layout, as text.
         snapshots: The number of those that contain it. `last_snapshot` is None if its time is unknown.
         seconds_at_risk: The age of the last backup, or None if there is no usable one.
+        lacks_recovery_sheet: Whether only that keeps the level from being PROVEN.
         stale: Whether any of this is from an earlier reading.
         last_verified: When its replicas were last compared or a scrub passed. `verification` is the result, as text.
     """
@@ -93,6 +94,7 @@ class Protection:
     verification: str = ""
     verification_details: str = ""
     reason: NoBackupReason | None = None
+    lacks_recovery_sheet: bool = False
 
     @property
     def key(self) -> str:

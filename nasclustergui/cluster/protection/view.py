@@ -21,6 +21,7 @@ from nasclustergui.core.objects import (
 from nasclustergui.core.profile import Profile
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.backup.actions import SHEET_ACTION
 from nasclustergui.subsystems.backup.health import SHOW_JOB_ACTION
 from nasclustergui.subsystems.backup.objects import job_path
 from nasclustergui.subsystems.ceph.cephfs.model import FILE_SYSTEMS_TAB
@@ -71,6 +72,7 @@ class ProtectionTable(ActionTable):
         )
         self.action_set.handlers = {
             "restore": self._restore,
+            "sheet": lambda item: self.command_requested.emit(f"{SHEET_ACTION}:{item.job}"),
             "job": lambda item: self.command_requested.emit(open_row_action_id(SHOW_JOB_ACTION, item.job)),
         }
 

@@ -19,7 +19,7 @@ from nasclustergui.cluster.shares.space import slow_folder
 from nasclustergui.core.actions import unavailable_in_recordings
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.backup.actions import DRILL_ACTION, RUN_ACTION
+from nasclustergui.subsystems.backup.actions import DRILL_ACTION, RUN_ACTION, SHEET_ACTION
 from nasclustergui.subsystems.backup.health import CREATE_ACTION
 from nasclustergui.subsystems.share.changes.model import ChangeList
 from nasclustergui.subsystems.share.changes.parameters import has_change_log
@@ -182,6 +182,8 @@ class ProtectionCard(ShareCard):
             backup = self.command(_("Create backup job…"), "plus", f"{CREATE_ACTION}:{share.volume}", no_volume)
         no_job = "" if job else _("No backup job covers this share.")
         drill = self.command(_("Run drill…"), "shield-check", f"{DRILL_ACTION}:{job}", no_job)
+        if item and item.lacks_recovery_sheet:  # It has passed its drill.
+            drill = self.command(_("Save recovery sheet…"), "file-text", f"{SHEET_ACTION}:{job}")
         if share.gluster_volume:
             snapshots = self.command(_("Show snapshots"), "camera", f"gluster.snapshots:{share.volume}")
         else:

@@ -28,7 +28,7 @@ def job_actions() -> list[RowAction]:
         RowAction("drill", _("Run drill…"), "shield-check", runs.plan_run_drill, has_button=True, keywords="verify"),
         RowAction("edit", _("Edit…"), "pencil", has_button=True),
         RowAction("cancel", _("Cancel run…"), "circle-stop", runs.plan_cancel_run),
-        on_repository("sheet", _("Save recovery sheet…"), "file-text", keywords="password"),
+        on_repository("sheet", _("Save recovery sheet…"), "file-text", has_button=True, keywords="password"),
         on_repository(
             "recover",
             _("Restore everything…"),

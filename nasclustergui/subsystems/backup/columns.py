@@ -51,6 +51,8 @@ def job_badge(state: BackupState, status: JobStatus) -> tuple[str, str]:
         return DisplayState.WAITING, _("No backup yet")
     if not status.last_success(RunKind.DRILL):
         return DisplayState.INFO, _("Restore not proven")
+    if status.lacks_sheet:
+        return DisplayState.WARNING, _("No recovery sheet")
     return DisplayState.OK, _("Restore proven")
 
 
@@ -142,7 +144,7 @@ def _backup_badge(backup: StoredBackup) -> tuple[str, str]:
         return DisplayState.WARNING, _("May be damaged")
     if backup.unusual:
         return DisplayState.WARNING, _("Unusual changes")
-    return DisplayState.OK, _("Restore proven") if backup.drill_passed else _("Good")
+    return DisplayState.OK, _("Drill passed") if backup.drill_passed else _("Good")
 
 
 def _reasons_text(backup: StoredBackup) -> str:

@@ -24,6 +24,7 @@ from nasclustergui.subsystems.backup.commands import READ_TIMEOUT, read_command
 from nasclustergui.subsystems.backup.exclusions import ExclusionSample, read_exclusion_sample
 from nasclustergui.subsystems.backup.model import BackupNode, BackupState, RepositorySummary
 from nasclustergui.subsystems.backup.read import parse_node, read_repository, run_explained
+from nasclustergui.subsystems.backup.recovery_sheet import is_sheet_saved
 
 if TYPE_CHECKING:
     from nasclustergui.subsystem.backup_coverage import BackupCoverage
@@ -62,7 +63,9 @@ class BackupManager(Manager[BackupState]):
             raise ServiceDown(message, details="\n".join(node.error for node in fresh.values()))
         self._readings = self._readings | fresh
         due_at |= {name: now + _interval(node) for name, node in fresh.items()}
-        return BackupState(tuple(fresh.get(name) or self._last_reading(name) for name in self.nodes), wall_time())
+        state = BackupState(tuple(fresh.get(name) or self._last_reading(name) for name in self.nodes), wall_time())
+        unsaved = tuple(each.name for each in state.jobs if not is_sheet_saved(self._cluster.profile.name, each.job))
+        return replace(state, jobs_without_sheet=unsaved) if unsaved else state
 
     def _last_reading(self, name: str) -> BackupNode:
         return self._readings.get(name) or BackupNode(name)

@@ -391,6 +391,7 @@ class JobStatus:
         nodes_ahead: The nodes with records that are dated in the future. Of those records, only failures count.
         broken_nodes: Those of its nodes that respond, but whose runner fails.
         holders: The node that has each failover volume mounted.
+        lacks_sheet: Whether this workstation has not saved the recovery sheet for its present target.
     """
 
     job: BackupJob
@@ -402,6 +403,7 @@ class JobStatus:
     nodes_ahead: tuple[str, ...] = ()
     broken_nodes: tuple[str, ...] = ()
     holders: Mapping[str, str] = field(default_factory=dict, hash=False)
+    lacks_sheet: bool = False
 
     @property
     def name(self) -> str:
@@ -459,6 +461,7 @@ class JobStatus:
 class BackupState:
     nodes: tuple[BackupNode, ...] = ()
     read_at: float = 0.0
+    jobs_without_sheet: tuple[str, ...] = ()
 
     @cached_property
     def jobs(self) -> tuple[JobStatus, ...]:
@@ -514,4 +517,5 @@ class BackupState:
                 node.name for node in self.nodes if node.has_runner_failed and node.name in job.node_names
             ),
             holders=self.holders,
+            lacks_sheet=job.name in self.jobs_without_sheet,
         )

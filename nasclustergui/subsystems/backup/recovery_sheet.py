@@ -44,7 +44,7 @@ def save_recovery_sheet(nodes: Nodes, profile: Profile, status: JobStatus, file:
     if CredentialFile.PASSWORD not in credentials:
         raise NasError(_("No node has the job's credentials."), hint=_("Edit the job, and enter them again."))
     save_text(file, recovery_sheet(profile.name, status.job, credentials).encode("utf-8", "surrogateescape"))
-    with suppress(NasError):  # The sheet is saved, and the checklist merely asks for it again.
+    with suppress(NasError):  # The sheet is saved, and is merely asked for again.
         save_text(_sheet_record(profile.name, status.job), "")
 
 

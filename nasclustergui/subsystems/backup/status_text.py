@@ -14,6 +14,7 @@ from nasclustergui.subsystems.backup.columns import job_columns
 from nasclustergui.subsystems.backup.health import job_problems
 from nasclustergui.subsystems.backup.model import BackupState, JobStatus, RunKind
 from nasclustergui.subsystems.backup.targets import target_address
+from nasclustergui.subsystems.backup.texts import missing_sheet_lines
 from nasclustergui.ui.tables.columns import build_text_rows
 
 
@@ -25,6 +26,7 @@ def job_data(state: BackupState, status: JobStatus) -> dict[str, Any]:
         "problems": [problem.key.rpartition("/")[2] for problem in job_problems(state, status)],
         "last_backup": status.last_success(RunKind.BACKUP),
         "last_proven_restore": status.last_success(RunKind.DRILL),
+        "lacks_recovery_sheet": status.lacks_sheet,
         "backup_failure": to_json_data(failed.fault) if failed else None,
         "drill_failure": to_json_data(status.drill_fault),
         "running": to_json_data(status.running),
@@ -43,3 +45,5 @@ def print_status(state: BackupState | None, error: NasError | None) -> None:
         if times := [status.repository.time for status in state.jobs if status.repository.time]:
             text = _("Repositories as of {time}. “nasclustergui backup list” checks them now.")
             print_line(text.format(time=short_time(min(times))))
+        for line in missing_sheet_lines(state):
+            print_line(line)

@@ -100,3 +100,19 @@ def no_disk_advice() -> str:
 
 def other_nas_advice() -> str:
     return _("An SMB share cannot be a target. To back up to another NAS, turn on SFTP there and choose that target.")
+
+
+def missing_sheet_text(job: str) -> str:
+    text = _("Without the recovery sheet of {job}, nothing can be restored once the cluster is lost.")
+    return join_sentences(text.format(job=job), _("It has not been saved on this workstation."))
+
+
+def missing_sheet_lines(state: BackupState) -> list[str]:
+    """Return the remedy on the command line for each job that has a backup, but no recovery sheet."""
+    jobs = (
+        status.name
+        for status in state.jobs
+        if status.lacks_sheet and status.job.sources and status.repository.last_good
+    )
+    command = _("Run “nasclustergui backup recovery-sheet {job} FILE”.")
+    return [join_sentences(missing_sheet_text(job), command.format(job=job)) for job in jobs]

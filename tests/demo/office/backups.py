@@ -8,7 +8,7 @@ from tests.demo.office.commands import change
 from tests.demo.office.names import ARCHIVE, BACKUP_DISK, PROJECTS
 from tests.demo.office.setup import LOST_FOLDER, gluster, write_document
 from tests.lab import disks
-from tests.lab.backup_commands import password_option
+from tests.lab.backup_commands import password_option, save_sheet
 from tests.lab.cluster import Lab
 from tests.lab.paths import node_name
 
@@ -29,4 +29,5 @@ def set_up_backups(lab: Lab, profile: Path) -> None:
         write_document(lab, PROJECTS, "town-hall/budget.ods", size)
     gluster(lab, "snapshot", "activate", "weekly")
     change(profile, "backup", "drill", JOB)
+    save_sheet(lab, JOB)
     lab.exec(1, "rm", "-r", f"/mnt/{PROJECTS}/{LOST_FOLDER}")

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.share.usage.read import scan_on_holder
 from tests.demo.office.names import FAST, FAST_SHARE, PROJECTS
 from tests.demo.office.setup import LOST_FOLDER
 from tests.lab.backports import add_backports
-from tests.lab.backup_commands import password_option, private_file
+from tests.lab.backup_commands import password_option, private_file, save_sheet
 from tests.lab.backup_runner import install_restic
 from tests.lab.cluster import Lab
 from tests.lab.failover_cluster import holder
@@ -91,6 +91,7 @@ def _back_up_failover_volume(lab: Lab) -> None:
     run_app(lab, "backup", "create", BACKUP_JOB, f"--volume={FAST}", *target, "--yes")
     for verb in ("run", "drill"):
         run_app(lab, "backup", verb, BACKUP_JOB, "--yes")
+    save_sheet(lab, BACKUP_JOB)
 
 
 def _change_files(lab: Lab) -> None:

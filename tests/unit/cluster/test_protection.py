@@ -6,11 +6,14 @@ from dataclasses import replace
 
 import pytest
 
+from nasclustergui.cluster.protection.columns import protection_badge
 from nasclustergui.cluster.protection.coverage import with_backups
 from nasclustergui.cluster.protection.folders import combined_age
 from nasclustergui.cluster.protection.model import DataKind, FolderFacts, Protection, ProtectionFacts
 from nasclustergui.cluster.protection.report import protection_report
+from nasclustergui.subsystems.backup.columns import job_badge
 from nasclustergui.subsystems.backup.model import BackupSource, RunKind
+from nasclustergui.subsystems.backup.texts import missing_sheet_lines
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
 from tests.support import cluster_scenes
 from tests.support.backup_jobs import (
@@ -193,3 +196,13 @@ def test_neither_a_new_brick_nor_a_stale_one_decides_the_age_of_a_folder():
     assert combined_age([("a", 5), ("a", 90), None]) == 5
     assert combined_age([("former", 5), ("a", 70), ("a", 71)]) == 70
     assert combined_age([None]) is None
+
+
+def test_restore_is_not_proven_without_the_recovery_sheet():
+    backups = replace(state(), jobs_without_sheet=(JOB.name,))
+    item = judge(backups)
+    assert (item.level, item.lacks_recovery_sheet) == ("unproven", True)
+    assert protection_badge(item)[1] == job_badge(backups, backups.jobs[0])[1] == "No recovery sheet"
+    assert f"backup recovery-sheet {JOB.name} FILE" in missing_sheet_lines(backups)[0]
+    not_drilled = replace(state(repository=repository(drill_time=None)), jobs_without_sheet=(JOB.name,))
+    assert protection_badge(judge(not_drilled))[1] == "Restore not proven"

@@ -16,6 +16,7 @@ from nasclustergui.subsystems.backup.commands import JobCredentials
 from nasclustergui.subsystems.backup.model import BackupState, JobStatus, Retention
 from nasclustergui.subsystems.backup.read import read_credentials
 from nasclustergui.subsystems.backup.subsystem import BACKUP
+from nasclustergui.subsystems.backup.texts import missing_sheet_lines
 
 
 def read_state(session: Session) -> BackupState:
@@ -39,3 +40,8 @@ def read_stored_credentials(session: Session, status: JobStatus) -> JobCredentia
 def retention_from_options(current: Retention, options: Namespace) -> Retention:
     counts = {rule: getattr(options, f"keep_{rule}") for rule in asdict(current)}
     return replace(current, **{rule: count for rule, count in counts.items() if count is not None})
+
+
+def print_missing_sheets(options: Namespace, state: BackupState) -> None:
+    for line in () if options.json else missing_sheet_lines(state):
+        print_stderr(line)

@@ -17,7 +17,12 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.backup import columns
-from nasclustergui.subsystems.backup.cli.common import read_state, refresh_repositories, retention_from_options
+from nasclustergui.subsystems.backup.cli.common import (
+    print_missing_sheets,
+    read_state,
+    refresh_repositories,
+    retention_from_options,
+)
 from nasclustergui.subsystems.backup.objects import job_path
 from nasclustergui.subsystems.backup.read import preview_retention, read_target_disks
 from nasclustergui.subsystems.backup.recovery_sheet import save_recovery_sheet, saved_sheet_text
@@ -31,6 +36,7 @@ def list_jobs(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     if warning := unread_nodes_text(state):
         print_stderr(warning)
+    print_missing_sheets(options, state)
     health = assess_health(options, "backup", state)
     paths = [job_path(status.name) for status in state.jobs]
     data = health.add_to_json([job_data(state, status) for status in state.jobs], paths)
@@ -44,6 +50,7 @@ def show_job(session: Session, options: Namespace) -> Exit:
     if warning := unread_nodes_text(state):
         print_stderr(warning)
     status = state.require_job(options.job)
+    print_missing_sheets(options, state)
     if not options.json:
         print_table([(_("Status"), columns.job_badge(state, status)[1]), *columns.job_facts(state, status)])
         print_line()

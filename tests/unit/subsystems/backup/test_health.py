@@ -42,6 +42,7 @@ from tests.support.backup_jobs import (
     state,
     with_node,
 )
+from tests.support.shares import PROFILE
 
 
 def keys(backups: BackupState) -> list[str]:
@@ -80,7 +81,7 @@ def test_an_unreadable_job_is_never_overlooked(output):
 def test_a_job_stays_known_while_its_node_is_down():
     node = Mock(run=Mock(side_effect=[status_output(to_json_data(JOB)), Unreachable("node1")]))
     node.name = "node1"
-    manager = BackupManager(Mock(nodes={"node1": node}))
+    manager = BackupManager(Mock(profile=PROFILE, nodes={"node1": node}))
     assert manager.read_once(Job("read")).jobs[0].ready_nodes == ("node1",)
     assert "nodes" in keys(manager.read_once(Job("read")))
 
@@ -149,7 +150,7 @@ def test_repository_must_have_the_backup_of_the_last_run(last_good, expected):
 def test_repository_that_cannot_be_listed_is_named():
     node = Mock(run=Mock(side_effect=[status_output(to_json_data(JOB)), Result(1, '{"cause": "target-absent"}')]))
     node.name = "node1"
-    warning = BackupManager(Mock(nodes={"node1": node})).refresh_repositories(Job("read"))
+    warning = BackupManager(Mock(profile=PROFILE, nodes={"node1": node})).refresh_repositories(Job("read"))
     assert warning == "The repository of nightly cannot be checked now. node1: The backup disk is not connected."
 
 
@@ -160,7 +161,7 @@ def test_node_is_read_again_only_if_its_listing_has_no_summary(is_runner_current
     status = status_output(to_json_data(JOB))
     node = Mock(run=Mock(side_effect=[status, Result(0, json.dumps(listing)), status]))
     node.name = "node1"
-    manager = BackupManager(Mock(nodes={"node1": node}))
+    manager = BackupManager(Mock(profile=PROFILE, nodes={"node1": node}))
     assert manager.refresh_repositories(Job("read")) == ""
     assert (manager.read(Job("read")).nodes[0].reports[0].repository == summary) is is_runner_current
     assert node.run.call_count == (2 if is_runner_current else 3)
@@ -172,7 +173,7 @@ def test_slow_nodes_are_told_apart_from_unreachable_ones(online, message):
     nodes.__iter__.return_value = ["node1"]
     nodes["node1"].run.side_effect = Cancelled()
     with pytest.raises(ServiceDown, match=message):
-        BackupManager(Mock(nodes=nodes)).read(Job("read"))
+        BackupManager(Mock(profile=PROFILE, nodes=nodes)).read(Job("read"))
 
 
 DEVICES = (
