@@ -48,6 +48,7 @@ from nasclustergui.session.state import ClusterState, ReadingAfterPlan
 from nasclustergui.subsystem import Manager, Subsystem
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystem.volume_options import VolumeOptions
+from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
 
 if TYPE_CHECKING:
     from nasclustergui.core.port_redirects import PortRedirect
@@ -220,6 +221,9 @@ class Session:
 
     def read_volume_quotas(self, volume: str, job: Job) -> VolumeQuotas:
         return self._read_from_volume_owner(volume, lambda manager: manager.read_volume_quotas(volume, job))
+
+    def read_volume_snapshots(self, volume: str, job: Job) -> VolumeSnapshots:
+        return self._read_from_volume_owner(volume, lambda manager: manager.read_volume_snapshots(volume, job))
 
     def read_volume_options(self, volume: str, job: Job) -> VolumeOptions:
         return self._read_from_volume_owner(volume, lambda manager: manager.read_volume_options(volume, job))

@@ -33,6 +33,7 @@ if TYPE_CHECKING:
     from nasclustergui.subsystem.backup_coverage import BackupCoverage
     from nasclustergui.subsystem.quotas import VolumeQuotas
     from nasclustergui.subsystem.volume_options import VolumeOptions
+    from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
 
 
 class Cluster(Protocol):
@@ -67,6 +68,9 @@ class Cluster(Protocol):
 
     def read_volume_quotas(self, volume: str, job: Job) -> VolumeQuotas:
         """Read the quotas of a volume from the subsystem that has it. Raises NasError."""
+
+    def read_volume_snapshots(self, volume: str, job: Job) -> VolumeSnapshots:
+        """Read the snapshots of a volume from the subsystem that has it. Raises NasError."""
 
     def read_volume_options(self, volume: str, job: Job) -> VolumeOptions:
         """Read the options of a volume from the subsystem that has it. Raises NasError."""
@@ -141,6 +145,10 @@ class Manager[S](BaseDriver, ABC):
 
     def read_volume_quotas(self, volume: str, job: Job) -> VolumeQuotas | None:
         """Read the quotas of a volume, or return None if the service has no such volume."""
+        return None
+
+    def read_volume_snapshots(self, volume: str, job: Job) -> VolumeSnapshots | None:
+        """Read the snapshots of a volume, or return None if the service has no such volume."""
         return None
 
     def read_volume_options(self, volume: str, job: Job) -> VolumeOptions | None:

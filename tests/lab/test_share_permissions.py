@@ -14,6 +14,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.node_library import bundle_script
 from nasclustergui.core.resources import resource_text
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.share.permissions.commands import ACL_MODULES
 from nasclustergui.subsystems.share.permissions.effective_access import effective_access
 from nasclustergui.subsystems.share.permissions.model import Operation
 from nasclustergui.subsystems.share.permissions.read import read_acls, read_login
@@ -44,7 +45,7 @@ RULES = (
     "comment = share permissions",
 )
 SHARE_ACL = "S-1-22-2-3001:ALLOWED/0/READ,S-1-22-1-2002:ALLOWED/0/CHANGE"
-MODULES = ("tree_job", "acl")
+MODULES = (*ACL_MODULES, "acl")
 # Unlike the application, this also sets the ACLs of single files.
 CREATE_FILES = """
 import json, os, sys
@@ -79,7 +80,7 @@ def test_windows_acl_is_the_same_for_the_application_and_clients(cluster: Lab, r
     change = "share permissions set office Büro --allow @clerks=modify --deny bob=write --allow 'creator owner=full'"
     run(f"{change} --yes")
     assert "already has" in run(f"{change} --yes --ensure")
-    assert "3 changed" in run("share permissions set office Büro --recursive --yes --confirm office")
+    assert "3 changed" in run("share permissions set office Büro --recursive --open-narrower --yes --confirm office")
     for n, folder in ((1, "Büro"), (2, "Büro\\2027")):
         assert "clerks:ALLOWED/OI|CI/RWXD" in smbcacls(cluster, n, "office", "Büro")
         assert "clerks:ALLOWED/I/RWXD" in smbcacls(cluster, n, "office", f"{folder}\\file")

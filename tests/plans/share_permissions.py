@@ -33,4 +33,5 @@ WINDOWS_FOLDER = replace(
 def examples() -> Iterator[Plan]:
     yield plan_set_permissions(OFFICE, POSIX_FOLDER, with_mode(POSIX_ACL, "2770"), "lab")
     yield plan_set_permissions(OFFICE, POSIX_FOLDER, POSIX_ACL, "lab", recursive=True)
+    yield plan_set_permissions(OFFICE, WINDOWS_FOLDER, WINDOWS_ACL, "lab", recursive=True, opens_narrower=True)
     yield plan_install_bindings(OFFICE, "lab")

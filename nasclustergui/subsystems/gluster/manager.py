@@ -23,6 +23,7 @@ from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Manager
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystem.volume_options import VolumeOptions
+from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
 from nasclustergui.subsystems.gluster import assemble, commands
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.cli_errors import read_cli_errors
@@ -242,6 +243,18 @@ class GlusterManager(Manager[GlusterState]):
         state = self.read_for_planning(job)
         found = state.volume(volume)
         return QuotaTarget(found, read_quota(self.pool, found, job), state, self.cluster_name) if found else None
+
+    def read_volume_snapshots(self, volume: str, job: Job) -> VolumeSnapshots | None:
+        from nasclustergui.subsystems.gluster.snapshots.brick_storage import read_brick_storage
+        from nasclustergui.subsystems.gluster.snapshots.plans.precaution import SnapshotTarget
+        from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
+
+        state = self.read_for_planning(job)
+        found = state.volume(volume)
+        if found is None:
+            return None
+        storages = read_brick_storage(self.pool, [found], job)[volume]
+        return SnapshotTarget(found, read_inventory(self.pool, job), storages, state, self.cluster_name)
 
     def read_volume_options(self, volume: str, job: Job) -> VolumeOptions | None:
         from nasclustergui.subsystems.gluster.options.plans import OptionTarget

@@ -37,6 +37,7 @@ from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget
 from nasclustergui.subsystems.gluster.quota.read import read_quota
 from nasclustergui.subsystems.gluster.snapshots.boot_mounts import SharedUuidMounts, read_shared_uuid_mounts
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotInventory
+from nasclustergui.subsystems.gluster.snapshots.plans.precaution import SnapshotTarget
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.snapshots.schedule import ScheduleStatus, read_schedules
 from nasclustergui.subsystems.gluster.snapshots.schedule_plans import peers_in_failover_order
@@ -109,6 +110,9 @@ def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mappi
         QuotaTarget: quota,
         SnapshotInventory: lambda _old, replanner: inventory(replanner),
         Snapshot: snapshot,
+        SnapshotTarget: lambda old, replanner: replace(
+            old, volume=replanner(old.volume), inventory=replanner(old.inventory), state=replanner(old.state)
+        ),
         SnapshotStore: lambda old, replanner: read_snapshot_stores(pool, [old.node], replanner.job)[old.node],
         ScheduleStatus: schedule,
         SharedUuidMounts: lambda old, replanner: read_shared_uuid_mounts(

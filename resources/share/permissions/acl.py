@@ -2,10 +2,12 @@
 
 Usage: acl.py read SHARE PATH
        acl.py set SHARE PATH OLD_ACL NEW_ACL
-       acl.py propagate SHARE PATH ACL
+       acl.py propagate SHARE PATH ACL [KEEP]
        acl.py close SHARE PATH
-       acl.py stop propagate|close SHARE PATH [ACL]
+       acl.py stop propagate|close SHARE PATH [ACL [KEEP]]
 SHARE and the ACLs are JSON, and PATH is relative to the share. `propagate` and `close` are jobs; see tree_job.py.
+With KEEP, what has narrower permissions is not opened; see narrower.py. It is JSON with the folder's ACL "before" the
+change, and the trustees that are "removed" even if the folder had no entry for them.
 """
 
 import errno
@@ -19,21 +21,19 @@ import threading
 import time
 from contextlib import suppress
 
+from acl_entries import DEFAULT, FILES, FOLDERS, INHERIT_ONLY, INHERITED, NO_PROPAGATE, PROTECTED, entry
+from narrower import PosixNarrowing, WindowsNarrowing
 from nascluster_node.mounts import mount_at
 from nascluster_node.names import SNAPSHOTS, is_internal_name
 from tree_job import FinishedFiles, TreeJob, report, require_no_job_at
 
-FILES, FOLDERS, NO_PROPAGATE, INHERIT_ONLY, INHERITED = 1, 2, 4, 8, 16
-DEFAULT = FILES | FOLDERS | INHERIT_ONLY
 OPEN_FLAGS = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
 MAX_LISTED = 1000
 ESTIMATE_AFTER_SECONDS = 3
 SUBVOLUME_INODE = 256
 BINDINGS_MISSING = 3  # An exit status
-
-
-def entry(trustee, rights, flags=0, is_denial=False):
-    return {"trustee": trustee, "rights": rights, "flags": flags, "is_denial": is_denial}
+# On a folder, as JSON, until its contents have followed: who has lost rights, and an interrupted job's ACL "before".
+PENDING = "trusted.nascluster.pending-acl"
 
 
 def attribute(fd, name):
@@ -49,6 +49,7 @@ class PosixAcls:
     """The mode, and the attributes that linux/posix_acl_xattr.h describes."""
 
     TAGS = ("user:", "user:{}", "group:", "group:{}", "mask:", "other:")  # By the number of their bit
+    Narrowing = PosixNarrowing
 
     def read(self, fd):
         info = os.fstat(fd)
@@ -117,8 +118,8 @@ class WindowsAcls:
     OWNER_GROUP_DACL = 7
     SELF_RELATIVE_DACL = 0x8004
     AUTO_INHERITED = 0x400
-    PROTECTED = 0x1000
     FULL_CONTROL = 0x1F01FF
+    Narrowing = WindowsNarrowing
 
     def __init__(self, options):
         try:
@@ -148,7 +149,7 @@ class WindowsAcls:
                 raise ValueError("ACL entries other than allow and deny are not supported.")
             entries = [entry(str(ace.trustee), ace.access_mask, ace.flags, is_denial=bool(ace.type)) for ace in aces]
         owners = {"owner": str(descriptor.owner_sid), "group": str(descriptor.group_sid)}
-        return {**owners, "control": descriptor.type & (self.AUTO_INHERITED | self.PROTECTED), "entries": entries}
+        return {**owners, "control": descriptor.type & (self.AUTO_INHERITED | PROTECTED), "entries": entries}
 
     def build_ace(self, item):
         ace = self.security.ace()
@@ -254,15 +255,17 @@ def describe(share, acls, opened, path):
 
 
 class Propagation:
-    """Replaces the ACLs below a folder."""
+    """Replaces the ACLs below a folder. With `narrowing`, what has narrower ones only loses rights."""
 
-    def __init__(self, share, acls, job):
+    def __init__(self, share, acls, job, narrowing=None):
+        self.narrowing = narrowing
         self.job = job
         self.finished_files = FinishedFiles(job.record)
         self.share = share
         self.top = os.path.realpath(share["path"])
         self.acls = acls
         self.counts = {"changed": 0, "unchanged": 0, "skipped": 0, "failed": 0}
+        self.narrower = 0
         self.recognised = 0
         self.total = None
         self.started_at = self.reported_at = time.monotonic()
@@ -271,8 +274,9 @@ class Propagation:
         """`folders` has a descriptor for each path. They are counted meanwhile, which is much quicker."""
         threading.Thread(target=self.count_total, args=(folders,), daemon=True).start()
         for path, fd in folders.items():
-            self.walk(fd, path, acl)
+            self.walk(fd, path, acl, is_kept=False)
         self.finished_files.save()
+        report({"narrower_count": self.narrower})
         report({"counts": self.counts, "is_complete": True})
         if self.counts["failed"]:
             sys.exit(f"Files and folders that could not be changed: {self.counts['failed']}")
@@ -287,15 +291,15 @@ class Propagation:
                     subfolders[:] = [name for name in subfolders if not is_internal(self.share, paths[name])]
             self.total = total
 
-    def walk(self, fd, path, acl):
+    def walk(self, fd, path, acl, *, is_kept):
         for name in os.listdir(fd):
             child_path = os.path.join(path, name)
             try:
-                self.visit(fd, child_path, acl)
+                self.visit(fd, child_path, acl, is_parent_kept=is_kept)
             except Exception as error:  # Samba's errors have no common base class.
                 self.count("failed", f"{child_path}: {error}")
 
-    def visit(self, parent_fd, path, parent_acl):
+    def visit(self, parent_fd, path, parent_acl, *, is_parent_kept):
         name = os.path.basename(path)
         info = None if is_internal(self.share, path) else os.lstat(name, dir_fd=parent_fd)
         if info is None or not self.is_eligible(path, info, parent_fd):
@@ -312,18 +316,25 @@ class Propagation:
                 raise ValueError("it was replaced meanwhile")
             own = self.acls.read(fd)
             acl = self.acls.inherit(parent_acl, own, info.st_mode)
+            is_in_bin = any(map(is_recycle_bin, path.split("/")))
+            is_kept = self.narrowing and (is_parent_kept or is_in_bin)
+            if self.narrowing and not is_kept and acl != own and self.narrowing.is_narrower(own, info.st_mode):
+                is_kept = True
+                self.count_narrower(path)
+            if is_kept:
+                acl = self.narrowing.limit(parent_acl, own, info.st_mode)
             # Samba deletes files for good if their user cannot write to the folders of the bin.
-            is_kept = acl == own or (stat.S_ISDIR(info.st_mode) and any(map(is_recycle_bin, path.split("/"))))
-            if not is_kept:
+            is_unchanged = acl == own or (stat.S_ISDIR(info.st_mode) and is_in_bin)
+            if not is_unchanged:
                 self.acls.write(fd, acl)
                 info = os.fstat(fd)
                 if self.acls.read(fd) != acl:
                     raise ValueError("the new ACL is not in effect")
-            if stat.S_ISREG(info.st_mode):
+            if stat.S_ISREG(info.st_mode) and (is_parent_kept or not is_kept):  # The others are listed again.
                 self.finished_files.add(path, info.st_ino, info.st_ctime_ns, parent_acl)
-            self.count("unchanged" if is_kept else "changed")
+            self.count("unchanged" if is_unchanged else "changed")
             if stat.S_ISDIR(info.st_mode):
-                self.walk(fd, path, acl)
+                self.walk(fd, path, acl, is_kept=is_kept)
         finally:
             os.close(fd)
 
@@ -334,6 +345,11 @@ class Propagation:
         if is_folder and info.st_ino == SUBVOLUME_INODE and mount_at(f"{self.top}/{path}") is None:
             return True
         return (is_single_file or is_folder) and info.st_dev == os.fstat(parent_fd).st_dev
+
+    def count_narrower(self, path):
+        self.narrower += 1
+        if self.narrower <= MAX_LISTED:
+            report({"narrower": path})
 
     def count(self, outcome, detail=""):
         self.counts[outcome] += 1
@@ -383,10 +399,38 @@ def open_unchanged_folder(share, acls, path, expected):
     return fd
 
 
-def propagate(job, share, path, acl):
+def read_pending(fd):
+    return json.loads(attribute(fd, PENDING) or '{"limited": []}')
+
+
+def write_pending(fd, pending):
+    """Without room for it, only a later or repeated job knows less."""
+    with suppress(OSError):
+        os.setxattr(fd, PENDING, json.dumps(pending).encode())
+
+
+def set_acl(share, path, old, new):
+    acls = acls_of(share)
+    fd = open_unchanged_folder(share, acls, path, [old, new])
+    write_pending(fd, {"limited": sorted(acls.Narrowing.find_limited(old, new).union(read_pending(fd)["limited"]))})
+    acls.write(fd, new)
+
+
+def start_narrowing(acls, fd, acl, keep):
+    pending = read_pending(fd)
+    before = pending["before"] if pending.get("after") == acl == keep["before"] else keep["before"]
+    limited = acls.Narrowing.find_limited(before, acl).union(pending["limited"], keep["removed"])
+    write_pending(fd, {"limited": sorted(limited), "before": before, "after": acl})
+    return acls.Narrowing(before, acl, limited)
+
+
+def propagate(job, share, path, acl, keep=None):
     acls = acls_of(share)
     fd = open_unchanged_folder(share, acls, path, [acl])
-    Propagation(share, acls, job).walk_folders({path: fd, **open_in_recycle_bins(share, path)}, acl)
+    narrowing = keep and start_narrowing(acls, fd, acl, keep)
+    Propagation(share, acls, job, narrowing).walk_folders({path: fd, **open_in_recycle_bins(share, path)}, acl)
+    with suppress(OSError):
+        os.removexattr(fd, PENDING)
 
 
 def close_to_others(job, share, path):
@@ -404,15 +448,15 @@ def main(arguments):
     share = json.loads(share_json)
     folder = os.path.normpath(f"{share['path']}/{path}")
     expected = list(map(json.loads, acl_jsons))
-    job = TreeJob(folder, action, expected)
+    # Once the folder has its new ACL, the same change has another one "before".
+    job = TreeJob(folder, action, expected[:1], *(keep["removed"] for keep in expected[1:] if action == "propagate"))
     if is_stop:
         job.stop()
     elif action == "read":
         report(describe(share, acls_of(share), open_path(share, path), path))
     elif action == "set":
         require_no_job_at(folder)
-        acls = acls_of(share)
-        acls.write(open_unchanged_folder(share, acls, path, expected), expected[-1])
+        set_acl(share, path, *expected)
     else:
         work = close_to_others if action == "close" else propagate
         job.start_and_follow(lambda: work(job, share, path, *expected))

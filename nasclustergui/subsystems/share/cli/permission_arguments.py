@@ -35,8 +35,12 @@ def _add_changes(parser: ArgumentParser) -> None:
     parser.add_argument("--inherit", action=BooleanOptionalAction, help=text)
     add_list("--owner", metavar="NAME", help=_("the owning user or @group (POSIX); repeatable"))
     parser.add_argument("--mode", metavar="OCTAL", help=_("the mode, such as 2770 (POSIX)"))
-    text = _("also replace the permissions of all subfolders and files")
+    text = _("also replace the permissions of subfolders and files; narrower ones only lose rights")
     parser.add_argument("--recursive", action="store_true", help=text)
+    text = _("with --recursive, also replace narrower permissions, which opens closed subfolders")
+    parser.add_argument("--open-narrower", action="store_true", help=text)
+    text = _("with --recursive, do not take a snapshot first")
+    parser.add_argument("--no-snapshot", dest="snapshot", action="store_false", help=text)
 
 
 def _name_and_level(text: str) -> tuple[str, str]:

@@ -13,6 +13,7 @@ from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
 from nasclustergui.console.terminal import print_json, print_line
+from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.session.session import Session
@@ -22,6 +23,7 @@ from nasclustergui.subsystems.share.permissions import editing, model
 from nasclustergui.subsystems.share.permissions.columns import acl_columns, acl_rows, decision_title
 from nasclustergui.subsystems.share.permissions.model import Acl, AclEntry, AclKind, Permissions
 from nasclustergui.subsystems.share.permissions.plans import plan_install_bindings, plan_set_permissions
+from nasclustergui.subsystems.share.permissions.precaution import read_volume_snapshots
 from nasclustergui.subsystems.share.permissions.read import (
     find_trustees,
     read_effective_access,
@@ -41,6 +43,8 @@ def show(session: Session, options: Namespace) -> Exit:
 
 
 def set_permissions(session: Session, options: Namespace) -> Exit:
+    if options.open_narrower and not options.recursive:
+        raise InvalidInput(_("--open-narrower needs --recursive."))
     state = read_configured_state(session)
     folder = _read(session, state, options)
     names = [*options.remove, *options.owner, *(name for name, _level in (*options.allow, *options.deny))]
@@ -50,7 +54,21 @@ def set_permissions(session: Session, options: Namespace) -> Exit:
     entered = {trustee: with_group_prefix(state, folder, name) for name, trustee in trustees.items()}
     folder = replace(folder, names={**entered, **folder.names})
     acl = _edited_acl(folder, trustees, options)
-    plan = plan_set_permissions(state, folder, acl, session.profile.name, recursive=options.recursive)
+    snapshots = None
+    if options.recursive and options.snapshot:
+        read = partial(read_volume_snapshots, session, state.require_share(folder.share))
+        snapshots = run_query(session, _("Snapshots"), read)
+    plan = plan_set_permissions(
+        state,
+        folder,
+        acl,
+        session.profile.name,
+        recursive=options.recursive,
+        opens_narrower=options.open_narrower,
+        removed=tuple(trustees[name] for name in options.remove),
+        takes_snapshot=options.snapshot,
+        snapshots=snapshots,
+    )
     return run_plan_command(session, plan, options)
 
 

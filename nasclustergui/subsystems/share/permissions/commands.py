@@ -10,17 +10,18 @@ from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
 from nasclustergui.core.node_library import bundle_script, bundled_script
 from nasclustergui.core.resources import resource_text
-from nasclustergui.subsystems.share.permissions.model import Acl, AclStorage
+from nasclustergui.subsystems.share.permissions.model import Acl, AclStorage, KeptPermissions
 
 BINDINGS_PACKAGE = "python3-samba"
 BINDINGS_MISSING_STATUS = 3
+ACL_MODULES = ("acl_entries", "narrower", "tree_job")
 _PYTHON = ("/usr/bin/python3", "-Ic")  # Only the distribution's own Python has Samba's bindings.
 _TIMEOUT = 90.0
 _RECURSIVE_ACTIONS = frozenset({"propagate", "close"})
 
 
 def acl_command(
-    action: Literal["read", "set", "propagate", "close"], storage: AclStorage, path: str, *acls: Acl
+    action: Literal["read", "set", "propagate", "close"], storage: AclStorage, path: str, *acls: Acl | KeptPermissions
 ) -> Command:
     return Command(
         (*_PYTHON, _acl_script(), action, _as_json(storage), path, *map(_as_json, acls)),
@@ -47,7 +48,7 @@ def accounts_command(action: Literal["names", "sids", "ids", "login"], *argument
 
 @cache
 def _acl_script() -> str:
-    modules = {"tree_job": resource_text("share", "permissions", "tree_job.py")}
+    modules = {name: resource_text("share", "permissions", f"{name}.py") for name in ACL_MODULES}
     return bundle_script(resource_text("share", "permissions", "acl.py"), modules)
 
 

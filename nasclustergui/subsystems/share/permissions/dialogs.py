@@ -16,6 +16,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.text import printable
+from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
 from nasclustergui.subsystems.share.domain.search_dialog import add_domain_search
 from nasclustergui.subsystems.share.permissions import editing
 from nasclustergui.subsystems.share.permissions.columns import AclRow, acl_columns, acl_rows, decision_title
@@ -33,6 +34,7 @@ from nasclustergui.subsystems.share.permissions.model import (
     Permissions,
 )
 from nasclustergui.subsystems.share.permissions.plans import plan_install_bindings, plan_set_permissions
+from nasclustergui.subsystems.share.permissions.precaution import read_volume_snapshots
 from nasclustergui.subsystems.share.permissions.read import (
     find_trustees,
     read_effective_access,
@@ -99,6 +101,11 @@ class PermissionsDialog(FormDialog):
         self.mode = QLineEdit(maxLength=4)
         self.inheritance = QCheckBox(_("Inherit from the parent folder"))
         self.recursive = QCheckBox(_("Replace the permissions of all subfolders and files"))
+        self.opens_narrower = QCheckBox(_("Also open those with narrower permissions"))
+        self.takes_snapshot = QCheckBox(_("Take a snapshot first"))
+        self._snapshot_query = LatestQuery(context.reader, self)
+        self._snapshots: VolumeSnapshots | None = None
+        self._is_reading_snapshots = False
         self.name_field = Field(_("User or group"), self.name, _("Write a group as @NAME."))
         add_domain_search(self.name_field, context, self.name.setEditText)
         self._build()
@@ -113,6 +120,7 @@ class PermissionsDialog(FormDialog):
                 row(self.set_button, self.remove_button, self.owner_button, FLEXIBLE_SPACE, gap=8),
                 row(self.add_field("mode", _("Mode"), self.mode), self.inheritance, FLEXIBLE_SPACE),
                 self.recursive,
+                row(self.opens_narrower, self.takes_snapshot, FLEXIBLE_SPACE, gap=16),
                 gap=10,
             )
         )
@@ -121,9 +129,30 @@ class PermissionsDialog(FormDialog):
         self.table.current_row_changed.connect(lambda _key: self._show_selected_entry())
         self.mode.textEdited.connect(self._set_mode)
         self.inheritance.clicked.connect(self._set_inheritance)
-        self.revalidate_on_change(self.recursive)
+        self.recursive.toggled.connect(self._offer_tree_options)
+        self._offer_tree_options(is_recursive=False)
+        self.revalidate_on_change(self.recursive, self.opens_narrower, self.takes_snapshot)
         location = row(stretched(Field(_("Folder"), self.path)), col(FLEXIBLE_SPACE, self.open_button), gap=8)
         self.build_layout(as_widget(location), self.summary, stretched(self.table), self._editor)
+
+    def _offer_tree_options(self, is_recursive: bool) -> None:
+        self.opens_narrower.setEnabled(is_recursive)
+        self.opens_narrower.setChecked(False)
+        self.takes_snapshot.setEnabled(is_recursive)
+        self._is_reading_snapshots = is_recursive
+        self.takes_snapshot.setChecked(is_recursive)
+        if is_recursive:
+            share = self._state.require_share(self._share)
+            self._snapshot_query.start(
+                lambda manager, job: read_volume_snapshots(manager.cluster, share, job),
+                on_done=self._store_snapshots,
+                on_failed=lambda _error: self._store_snapshots(None),
+            )
+
+    def _store_snapshots(self, snapshots: VolumeSnapshots | None) -> None:
+        self._snapshots = snapshots
+        self._is_reading_snapshots = False
+        self.refresh()
 
     def keyPressEvent(self, event: QKeyEvent) -> None:
         is_enter = event.key() in (Qt.Key.Key_Return, Qt.Key.Key_Enter)
@@ -278,8 +307,18 @@ class PermissionsDialog(FormDialog):
             raise InvalidInput(_("Looking up the name…"))
         if self.acl.kind is AclKind.POSIX and self.mode.text() != f"{self.acl.mode:04o}":
             raise InvalidInput(_("Enter four octal digits, such as 2770."), field="mode")
-        recursive = self.recursive.isChecked()
-        return plan_set_permissions(self._state, self.folder, self.acl, self._cluster_name, recursive=recursive)
+        if self._is_reading_snapshots and self.takes_snapshot.isChecked():
+            raise InvalidInput(_("Loading snapshots…"))
+        return plan_set_permissions(
+            self._state,
+            self.folder,
+            self.acl,
+            self._cluster_name,
+            recursive=self.recursive.isChecked(),
+            opens_narrower=self.opens_narrower.isChecked(),
+            takes_snapshot=self.takes_snapshot.isChecked(),
+            snapshots=self._snapshots if self.takes_snapshot.isChecked() else None,
+        )
 
 
 class EffectiveAccessDialog(DialogFrame):

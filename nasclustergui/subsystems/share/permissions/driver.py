@@ -8,7 +8,7 @@ from typing import Any
 
 from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.errors import Cancelled, NasError, NodeError, OutcomeUnknown
-from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
 from nasclustergui.remote.node import Node, run_checked
@@ -27,7 +27,8 @@ def run_propagation(node: Node, command: Command, job: Job) -> Result:
         raise OutcomeUnknown(str(error), hint=hint.format(node=node.name)) from error
     finally:
         job.seconds_left_range = None
-        job.set_result_summary(progress.summary(), {**progress.counts, "is_complete": progress.is_complete})
+        counts = {**progress.counts, "narrower": progress.narrower_count}
+        job.set_result_summary(progress.summary(), {**counts, "is_complete": progress.is_complete})
     return check_result(node.name, command, result)
 
 
@@ -48,10 +49,18 @@ class _PropagationProgress:
         self._job = job
         self._partial_line = b""
         self.counts = {"changed": 0, "unchanged": 0, "skipped": 0, "failed": 0}
+        self.narrower_count = 0
         self.is_complete = False
 
     def summary(self) -> str:
         """An interrupted job goes on at least until its next report, which nobody receives."""
+        if self.narrower_count:
+            text = ngettext(
+                "{n} file or folder has narrower permissions of its own, and was not opened.",
+                "{n} files and folders have narrower permissions of their own, and were not opened.",
+                self.narrower_count,
+            )
+            return join_sentences(self.text(), text.format(n=self.narrower_count))
         if self.is_complete:
             return self.text()
         return join_sentences(self.text(), _("It did not finish, and more may have been changed than were counted."))
@@ -76,6 +85,10 @@ class _PropagationProgress:
                 self._show_progress(others)
             case {"skipped": str(path)}:
                 self._write(_("Skipped: {path}").format(path=path))
+            case {"narrower_count": int(count)}:
+                self.narrower_count = count
+            case {"narrower": str(path)}:
+                self._write(_("Not opened: {path}").format(path=path))
             case {"failed": str(message)}:
                 self._write(message)
 

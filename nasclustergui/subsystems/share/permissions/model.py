@@ -109,6 +109,18 @@ class Acl:
 
 
 @dataclass(frozen=True)
+class KeptPermissions:
+    """Keeps a change of a tree from opening what has narrower permissions than its top folder had `before`.
+
+    Attributes:
+        removed: The trustees that lose their entries there too, even if the top folder had none for them.
+    """
+
+    before: Acl
+    removed: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
 class AclStorage:
     """Where a share's files are, and the parameters that decide how Samba stores their ACLs."""
 

@@ -6,13 +6,15 @@ import posixpath
 from collections.abc import Iterator
 from dataclasses import replace
 
+from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import AccessEffect, Consequence, FileChange, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.text import printable
 from nasclustergui.machines.packages import install_step
+from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
 from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
@@ -25,8 +27,10 @@ from nasclustergui.subsystems.share.permissions.model import (
     Acl,
     AclKind,
     AclStorage,
+    KeptPermissions,
     Permissions,
 )
+from nasclustergui.subsystems.share.permissions.precaution import plan_precaution
 from nasclustergui.subsystems.share.permissions.storage import share_storage, storage_nodes
 from nasclustergui.subsystems.share.permissions.texts import acl_text
 from nasclustergui.subsystems.share.smb.affected import endpoints_sharing_files
@@ -34,9 +38,24 @@ from nasclustergui.subsystems.share.smb.affected import endpoints_sharing_files
 
 @rebuildable_from_fresh_state
 def plan_set_permissions(
-    state: ShareState, folder: Permissions, acl: Acl, cluster: str, *, recursive: bool = False
+    state: ShareState,
+    folder: Permissions,
+    acl: Acl,
+    cluster: str,
+    *,
+    recursive: bool = False,
+    opens_narrower: bool = False,
+    removed: tuple[str, ...] = (),
+    takes_snapshot: bool = True,
+    snapshots: VolumeSnapshots | None = None,
 ) -> Plan:
-    """Plan to give the folder this ACL. The node refuses if it no longer has the one that was read."""
+    """Plan to give the folder this ACL. The node refuses if it no longer has the one that was read.
+
+    Args:
+        opens_narrower: Whether `recursive` also replaces the permissions that are narrower than the folder's.
+        removed: See `KeptPermissions`.
+        snapshots: From `read_volume_snapshots`, for the snapshot that `recursive` takes first.
+    """
     share = state.require_share(folder.share)
     node = storage_nodes(state, share)[0]
     storage = share_storage(node, share)
@@ -45,25 +64,34 @@ def plan_set_permissions(
     if not acl.entries:
         raise InvalidInput(_("The ACL needs at least one entry."))
     steps = [] if acl == folder.acl else [_set_step(node.name, storage, folder, acl)]
+    precaution = Plan("", cluster, steps=())
     if recursive:
         _require_inheritable(share, folder, acl)
-        steps.append(_propagation_step(node.name, storage, folder, acl))
+        kept = () if opens_narrower else (KeptPermissions(folder.acl, removed),)
+        steps.append(_propagation_step(node.name, acl_command("propagate", storage, folder.path, acl, *kept)))
+        if takes_snapshot:
+            precaution = plan_precaution(state, share, snapshots, cluster)
     if not steps:
         raise AlreadyInEffect(_("The folder already has these permissions."))
     effect = _("The new permissions decide who can open and change {path}, but not what is already in it.")
+    undo = _("Undo the change in the audit log.")
     if recursive:
         effect = _("The new permissions decide who can open and change {path} and everything in it.")
+        undo = _("The earlier permissions of the contents are not saved.")
+    if recursive and not opens_narrower:
+        effect = join_sentences(effect, _("What has narrower permissions of its own is not opened."))
+    if precaution.steps:
+        undo = _("Only the snapshot has the earlier permissions of the contents.")
+    consequences = _consequences(state, share, folder, acl, recursive=recursive, opens_narrower=opens_narrower)
     return Plan(
         title=_("Change the permissions of {path}").format(path=printable(folder.location)),
         cluster=cluster,
-        steps=tuple(steps),
-        consequences=tuple(_consequences(state, share, folder, acl, recursive=recursive)),
-        undo_text=_("The earlier permissions of the contents are not saved.")
-        if recursive
-        else _("Undo the change in the audit log."),
+        steps=(*precaution.steps, *steps),
+        consequences=(*consequences, *precaution.consequences),
+        undo_text=undo,
         cancel_effect_text=_("What has been changed stays so. Run the plan again to finish.") if recursive else "",
         confirmation_name=share.name,
-        locked_resources=(f"share/permissions/{share.volume}",),
+        locked_resources=(f"share/permissions/{share.volume}", *precaution.locked_resources),
         icon="shield",
         effect=effect.format(path=printable(folder.location)),
         undo_gains=tuple(acl_gain_consequences(state, share, replace(folder, acl=acl), folder.acl)),
@@ -125,11 +153,11 @@ def _set_step(node: str, storage: AclStorage, folder: Permissions, acl: Acl) -> 
     )
 
 
-def _propagation_step(node: str, storage: AclStorage, folder: Permissions, acl: Acl) -> Step:
+def _propagation_step(node: str, command: Command) -> Step:
     return Step(
         title=_("Replace the permissions of all subfolders and files"),
         node=node,
-        command=acl_command("propagate", storage, folder.path, acl),
+        command=command,
         driver=DRIVER,
         risk=Risk.DESTRUCTIVE,
         undo_text=_("Cannot be undone"),
@@ -138,20 +166,11 @@ def _propagation_step(node: str, storage: AclStorage, folder: Permissions, acl: 
 
 
 def _consequences(
-    state: ShareState, share: SmbShare, folder: Permissions, acl: Acl, *, recursive: bool
+    state: ShareState, share: SmbShare, folder: Permissions, acl: Acl, *, recursive: bool, opens_narrower: bool
 ) -> Iterator[Consequence]:
     yield from acl_gain_consequences(state, share, folder, acl)
     if recursive:
-        title = _("All subfolders and files lose their own permissions")
-        text = _(
-            "Closed subfolders become as open as this one. Its files in the recycle bins are changed too. "
-            "Owners are kept. Links and files with several hard links are skipped."
-        )
-        yield Consequence(Severity.CRITICAL, title, text, access_effect=AccessEffect.WIDENS)
-        if acl.kind is AclKind.POSIX:
-            group = printable(folder.names.get(acl.group, acl.group))
-            yield Consequence(Severity.WARN, _("All subfolders and files get the group {name}").format(name=group))
-        yield long_job_notice()
+        yield from _tree_consequences(folder, acl, opens_narrower=opens_narrower)
     directory = posixpath.join(share.directory, folder.path).rstrip("/")
     if others := _overlapping_names(state, share, directory):
         title = _("These shares and exports are affected too: {names}").format(names=summarize_names(others))
@@ -174,6 +193,26 @@ def _consequences(
         yield Consequence(Severity.INFO, title, "" if share.is_on_failover_volume else text)
     yield from shared_with_nfs_warnings(state, share)
     yield Consequence(Severity.INFO, _("Clients keep their access to files that are already open"))
+
+
+def _tree_consequences(folder: Permissions, acl: Acl, *, opens_narrower: bool) -> Iterator[Consequence]:
+    scope = _(
+        "Its files in the recycle bins are changed too. Owners are kept. "
+        "Links and files with several hard links are skipped."
+    )
+    if opens_narrower:
+        title = _("All subfolders and files lose their own permissions")
+        text = join_sentences(_("Closed subfolders become as open as this one."), scope)
+        yield Consequence(Severity.CRITICAL, title, text, access_effect=AccessEffect.WIDENS)
+        group_title = _("All subfolders and files get the group {name}")
+    else:
+        title = _("Subfolders and files get these permissions, unless their own are narrower")
+        text = _("Those only lose what is taken away here, and the job lists them.")
+        yield Consequence(Severity.WARN, title, join_sentences(text, scope), access_effect=AccessEffect.WIDENS)
+        group_title = _("With the permissions, they get the group {name}")
+    if acl.kind is AclKind.POSIX:
+        yield Consequence(Severity.WARN, group_title.format(name=printable(folder.names.get(acl.group, acl.group))))
+    yield long_job_notice()
 
 
 def _overlapping_names(state: ShareState, share: SmbShare, directory: str) -> list[str]:

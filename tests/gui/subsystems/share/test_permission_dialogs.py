@@ -40,7 +40,12 @@ def test_windows_entries_are_set_and_removed(context: DialogContext) -> None:
     assert dialog.acl.entries == (WINDOWS_FOLDER.acl.entries[0], AclEntry("S-1-22-1-2002", 0x1200A9, 3))
     assert dialog.table.currentIndex().row() == 1
     dialog.recursive.click()
+    assert dialog.plan is None
+    context.reader.answers[-1](None)
     assert dialog.plan.risk is Risk.DESTRUCTIVE
+    assert "is not opened" in dialog.plan.effect
+    dialog.opens_narrower.click()
+    assert "is not opened" not in dialog.plan.effect
 
 
 def test_plan_is_only_for_the_folder_that_is_shown(context: DialogContext, qtbot: QtBot) -> None:

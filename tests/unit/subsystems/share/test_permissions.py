@@ -130,5 +130,5 @@ def test_entry_that_cannot_be_looked_up_is_named() -> None:
 
 
 def test_recursive_plan_says_that_the_group_changes() -> None:
-    plan = plan_set_permissions(OFFICE, POSIX_FOLDER, POSIX_ACL, "lab", recursive=True)
+    plan = plan_set_permissions(OFFICE, POSIX_FOLDER, POSIX_ACL, "lab", recursive=True, opens_narrower=True)
     assert plan.consequences[1].title.startswith("All subfolders and files get the group")

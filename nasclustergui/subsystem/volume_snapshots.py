@@ -1,0 +1,14 @@
+"""Lets one subsystem take a snapshot of another's volume."""
+
+from __future__ import annotations
+
+from typing import Protocol
+
+from nasclustergui.core.plan import Plan
+
+
+class VolumeSnapshots(Protocol):
+    """A reading of one volume's snapshots. As an argument of a planning function, it is read again with the others."""
+
+    def precaution_plan(self, label: str) -> Plan:
+        """Plan a snapshot before a risky change. Raises InvalidInput if that is impossible, or would cost another."""
