@@ -252,7 +252,7 @@ def test_timeouts_stay_on_hard_disks_and_on_request() -> None:
 
 def test_plan_states_the_promise_and_warns_of_little_memory() -> None:
     titles = [item.title for item in plan_create_failover_volume(facts(OFFICE, memory=4 * GIB), SPEC).consequences]
-    assert "A crash can lose the last moments of a failover volume" in titles
+    assert "Each change is flushed to Ceph before it is confirmed" in titles
     assert "node1 has too little memory" in titles
 
 
