@@ -16,7 +16,7 @@ from nasclustergui.core.errors import InvalidInput, NameTaken
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.node_library import bundled_script
-from nasclustergui.core.plan import Consequence, Risk, Step, bullet_list, in_parallel
+from nasclustergui.core.plan import Consequence, Step, bullet_list, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare
@@ -176,7 +176,6 @@ def _folder_steps(state: ShareState, new_names: Mapping[str, str], *, are_known:
             node,
             command("rename", places, new_names),
             DRIVER,
-            risk=Risk.CAUTION if are_known else Risk.SAFE,
             undo_command=command("rename", places, undone),
         )
         yield step.with_postconditions(command_succeeds(expected, command("verify", places, new_names)))
