@@ -191,7 +191,7 @@ class SharesScene(Scene):
         self._configure(f"share create {shares.SHARE} {shares.VOLUME} --user @sales")
         self._configure("share nfs setup")
         export = f"builds --volume {shares.VOLUME} --directory builds --rw 10.77.0.0/24 --versions 3,4"
-        self._configure(f"share nfs create {export}")
+        self._configure(f"share nfs create {export} --accept-lost-updates")
 
     def clients(self) -> dict[str, Client]:
         login = f"{shares.SMB_USER}%{shares.SMB_PASSWORD}"

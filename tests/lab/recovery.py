@@ -63,7 +63,7 @@ def create_office(lab: Lab, run: Callable[[str], object]) -> None:
     run("share permissions set win --allow @hr=modify --allow bob=read")
     run("share user disable carl")
     run("share nfs setup")
-    run("share nfs create builds --volume files --directory builds --rw 10.77.0.0/24")
+    run("share nfs create builds --volume files --directory builds --rw 10.77.0.1")
     lab.exec(1, "chown", str(NFS_UID), f"{MOUNT_POINT}/builds")  # Release 1.0.0 lets only root write.
     run(f"backup create nightly --volume files {target_options(lab)} {distant_schedules()}")
     for share in ("hr", "win"):

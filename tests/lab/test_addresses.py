@@ -56,7 +56,18 @@ def test_rename(cluster: Lab, workstation: Workstation) -> None:
 
 def test_floating_addresses(cluster: Lab, workstation: Workstation) -> None:
     apply(workstation, "share", "nfs", "setup")
-    apply(workstation, "share", "nfs", "create", "team", "--volume", "files", "--rw", "10.77.0.0/24")
+    apply(
+        workstation,
+        "share",
+        "nfs",
+        "create",
+        "team",
+        "--volume",
+        "files",
+        "--rw",
+        "10.77.0.0/24",
+        "--accept-lost-updates",
+    )
     apply(workstation, "probe", "setup")
     assert "already in use" in workstation.run("share", "change-addresses", "--add", "10.77.0.1", "--yes").stderr
     apply(workstation, "share", "change-addresses", "--add", "10.77.0.211", "--remove", "10.77.0.201")

@@ -151,7 +151,18 @@ def test_exports_come_and_go_while_clients_work(lab: Lab) -> None:
 
 
 def test_planned_move_leaves_the_exports_of_glusterfs_alone(lab: Lab) -> None:
-    run_app(lab, "share", "nfs", "create", "work", "--volume=files", "--directory=work", CLIENTS, "--yes")
+    run_app(
+        lab,
+        "share",
+        "nfs",
+        "create",
+        "work",
+        "--volume=files",
+        "--directory=work",
+        CLIENTS,
+        "--accept-lost-updates",
+        "--yes",
+    )
     lab.sh(CLIENT, f"{printed_nfs_command(lab, 'work')} && touch /mnt/file", timeout=180)
     history = "systemctl show -P MainPID nfs-ganesha; grep -c 'Now IN GRACE' /var/log/ganesha/ganesha.log"
     before = [lab.sh(n, history).stdout for n in SERVERS]

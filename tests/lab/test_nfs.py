@@ -27,7 +27,8 @@ LAB = {"nodes": 3, "disks": 1, "shares": True}
 ADDRESS = FLOATING_ADDRESSES[0]
 ALL_NODES = ["node1", "node2", "node3"]
 CREATE_TEAM = (
-    "share nfs create team --volume files --directory team --rw 10.77.0.0/24 --versions 3,4 --anonymous-uid 2001 --yes"
+    "share nfs create team --volume files --directory team --rw 10.77.0.0/24 --versions 3,4 --anonymous-uid 2001"
+    " --accept-lost-updates --yes"
 )
 
 
@@ -96,7 +97,7 @@ def test_directory_that_only_root_can_write_to_is_reported_and_opened(cluster: L
             after_grace(lambda: user.write("/letter", b"x"))
 
     cluster.exec(1, "install", "-d", "-m", "775", "-o", "65534", "-g", "65534", f"{MOUNT_POINT}/old")
-    run("share nfs create old --volume files --directory old --rw 10.77.0.0/24 --yes")
+    run("share nfs create old --volume files --directory old --rw 10.77.0.0/24 --accept-lost-updates --yes")
     with pytest.raises(OSError, match="ACCESS"):
         write_as_user()
     assert is_reported()
@@ -116,7 +117,7 @@ def test_lock_excludes_another_client_of_the_same_address(run: CommandLine) -> N
 
 def test_access_rules_apply_to_existing_mounts(cluster: Lab, run: CommandLine) -> None:
     directory = "Büro [1]/it's; } #$(x)"
-    clients = "--rw 10.77.0.0/24,fd00:1::/64,2001:db8::5,10.0.0.0/8"
+    clients = "--rw 10.77.0.0/24,fd00:1::/64,2001:db8::5,10.0.0.0/8 --accept-lost-updates"
     owner = "--owner 65534:65534"
     run(f"share nfs create odd --volume files --directory {shlex.quote(directory)} {clients} {owner} --yes")
     with closing(NfsClient(ADDRESS, "/odd")) as root, closing(NfsClient(ADDRESS, "/odd", uid=3000)) as stranger:
@@ -126,7 +127,9 @@ def test_access_rules_apply_to_existing_mounts(cluster: Lab, run: CommandLine) -
             stranger.write("/denied", b"x")
         with pytest.raises(OSError, match="ACCES"):
             NfsClient(ADDRESS, "/odd", version=3)
-        run(f"share nfs edit odd --rw * --ro 10.77.0.1 --yes --confirm {cluster.name}")  # It opens it to everyone.
+        for_everyone = f"share nfs edit odd --rw * --ro 10.77.0.1 --yes --confirm {cluster.name}"
+        assert "failover volume" in run(for_everyone, Exit.INVALID)
+        run(f"{for_everyone} --accept-lost-updates")
         assert root.read("/squashed") == b"x"
         with pytest.raises(OSError, match="ROFS"):
             root.write("/denied", b"x")

@@ -34,7 +34,7 @@ def lab(cluster: Lab) -> Iterator[Lab]:
     run_app(cluster, *SETUP, "--yes")
     run_app(cluster, "share", "nfs", "setup", "--yes")
     settings = ("--volume=files", "--directory=work", "--rw=10.77.0.0/24", "--versions=3,4")
-    run_app(cluster, "share", "nfs", "create", "work", *settings, "--yes")
+    run_app(cluster, "share", "nfs", "create", "work", *settings, "--accept-lost-updates", "--yes")
     command = printed_nfs_command(cluster, "work")
     assert ADDRESS in command
     cluster.sh(CLIENT, command, timeout=180)

@@ -23,7 +23,7 @@ def test_added_node_serves_the_exports_until_it_leaves(cluster: Lab) -> None:
     run_app(cluster, *SETUP, "node1", "node2", "--yes")
     run_app(cluster, "share", "nfs", "setup", "--yes")
     settings = ("--volume=files", "--directory=work", "--rw=10.77.0.0/24", "--versions=3")
-    run_app(cluster, "share", "nfs", "create", "work", *settings, "--yes")
+    run_app(cluster, "share", "nfs", "create", "work", *settings, "--accept-lost-updates", "--yes")
 
     run_app(cluster, "share", "setup", "node4", "--yes")
     address = wait_for_floating_address(cluster, 4)

@@ -40,7 +40,7 @@ def test_rebuilt_and_replaced_nodes_serve_smb_and_nfs(cluster: Lab) -> None:
     run_app(cluster, "share", "group", "add", "sales", "--yes")
     run_app(cluster, "share", "nfs", "setup", "--yes")
     settings = ("--volume=files", "--directory=work", "--rw=10.77.0.0/24", "--versions=3")
-    run_app(cluster, "share", "nfs", "create", "work", *settings, "--yes")
+    run_app(cluster, "share", "nfs", "create", "work", *settings, "--accept-lost-updates", "--yes")
     cluster.exec(2, "tee", "/srv/gluster/files/work/note", text="before the loss")
 
     cluster.reinstall(1)

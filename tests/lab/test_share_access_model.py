@@ -28,6 +28,7 @@ from nasclustergui.subsystems.share.access.grants import share_grants
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export, plan_delete_export
+from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.permissions.editing import with_entry
 from nasclustergui.subsystems.share.permissions.model import AclEntry
 from nasclustergui.subsystems.share.permissions.plans import plan_set_permissions
@@ -56,6 +57,7 @@ GROUPS = ("sales", "board")
 NETWORKS = ("10.77.0.0/24", HUB_ADDRESS, "192.168.7.0/24")
 # The files of this share are watched. The share "whole", the export and native mounts lead to them too.
 WATCHED = "hr"
+RISKS = tuple(NfsRisk)
 EXPORT = "/all"
 ANYONE = "Anyone"
 OWNER_ID = 5000  # Of the watched folder
@@ -144,11 +146,20 @@ def random_plan(random: Random, session: Session, state: ShareState) -> Plan:
         *[partial(accounts.plan_add_group, state, group, (user,))] * 2,
         *[partial(accounts.plan_edit_group, state, group, **{"remove" if flag else "add": (user,)})] * 4,
         partial(accounts.plan_delete_group, state, group),
-        partial(plan_create_share, state, ShareSpec("whole", VOLUME, users=listed)),
+        partial(plan_create_share, state, ShareSpec("whole", VOLUME, users=listed), accepted=RISKS),
         partial(plan_delete_share, state, "whole"),
-        *(partial(plan_edit_share, state, name, changes) for name in (WATCHED, "whole") for changes in share_changes),
-        *[partial(plan_create_export, state, NfsExport(EXPORT, VOLUME, read_only=network, versions=(3, 4)))] * 2,
-        *(partial(plan_change_export, state, EXPORT, changes) for changes in export_changes * 2),
+        *(
+            partial(plan_edit_share, state, name, changes, accepted=RISKS)
+            for name in (WATCHED, "whole")
+            for changes in share_changes
+        ),
+        *[
+            partial(
+                plan_create_export, state, NfsExport(EXPORT, VOLUME, read_only=network, versions=(3, 4)), accepted=RISKS
+            )
+        ]
+        * 2,
+        *(partial(plan_change_export, state, EXPORT, changes, accepted=RISKS) for changes in export_changes * 2),
         partial(plan_delete_export, state, EXPORT),
         *[partial(random_acl_plan, random, session, state)] * 4,
     )

@@ -95,7 +95,8 @@ def test_export_gets_an_owner(share: Share) -> None:
     add_backports(share.lab, *share.lab.spec.numbers)
     share.run("share nfs setup --ensure --yes")
     name = f"{share.name}-nfs"
-    share.run(f"share nfs create {name} --volume={share.volume} --directory={name} --rw=10.77.0.0/24 --yes")
+    accepted = "--accept-lost-updates --accept-nfs-bypass"
+    share.run(f"share nfs create {name} --volume={share.volume} --directory={name} --rw=10.77.0.0/24 {accepted} --yes")
     share.run(f"share nfs set-owner {name} 1500:1600 --yes")
     assert share.sh(f"stat -c %u:%g {share.path}-nfs") == "1500:1600\n"
     assert f":/{name}" in share.run(f"share nfs show {name}")

@@ -107,7 +107,18 @@ def test_exports_of_ganesha_keep_their_access(lab: Lab) -> None:
     assert wait_until(lambda: can_write(lab, 2, "/data/builds", "/after"), 120, pause=2)
     before, after = lab.sh(1, f"cd {MOUNT_POINT}/builds && stat -c %u:%g before after").stdout.split()
     assert before == after
-    run_app(lab, "share", "nfs", "edit", "data/builds", "--ro", "10.77.0.1", "--yes")
+    run_app(
+        lab,
+        "share",
+        "nfs",
+        "edit",
+        "data/builds",
+        "--ro",
+        "10.77.0.1",
+        "--accept-lost-updates",
+        "--accept-nfs-bypass",
+        "--yes",
+    )
     assert not can_write(lab, 2, "/data/builds", "/refused")
 
 

@@ -53,7 +53,7 @@ def office(cluster: Lab) -> Iterator[Lab]:
     run(f"share create {SHARE} {VOLUME} {options} --yes")
     run("share nfs setup --yes")
     export = f"--volume {VOLUME} --directory {SHARE} --rw 10.77.0.0/24 --squash none --versions 3,4"
-    run(f"share nfs create {SHARE} {export} --yes")
+    run(f"share nfs create {SHARE} {export} --accept-lost-updates --accept-nfs-bypass --yes")
     run(f"share tune {SHARE} vm --no-benchmark --yes")
     wait_for_all_clear(cluster, [STATUS], seconds=30)
     with on_hub(cluster.name):

@@ -37,7 +37,7 @@ def lab(cluster: Lab) -> Lab:
     set_up_team_folder(cluster)
     run_app(cluster, "share", "nfs", "setup", "--yes")
     export = (f"--volume={VOLUME}", "--directory=work", "--rw=10.77.0.0/24", "--versions=3,4", "--squash=none")
-    run_app(cluster, "share", "nfs", "create", "work", *export, "--yes")
+    run_app(cluster, "share", "nfs", "create", "work", *export, "--accept-lost-updates", "--yes")
     run_app(cluster, "probe", "setup", "--yes")
     return cluster
 

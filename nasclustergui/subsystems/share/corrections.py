@@ -19,6 +19,7 @@ from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.directory import EVERYONE, plan_set_export_owner
 from nasclustergui.subsystems.share.nfs.endpoints import ordinary_user_probes
+from nasclustergui.subsystems.share.nfs.risks import lost_updates_notes
 from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
@@ -65,6 +66,7 @@ def _read_export_corrections(
     if state.nfs.exports:
         text = _("Mount the exports with the command that “share nfs show” prints, unless you have already done so.")
         yield Consequence(Severity.INFO, _("The mounts of NFS clients are not checked or changed"), text)
+    yield from lost_updates_notes(state, state.nfs.exports)
 
 
 def _plan_strict_rename(state: ShareState, share: SmbShare, cluster: str) -> Plan:

@@ -53,7 +53,8 @@ def fill_shares(lab: Lab) -> None:
         f"create town-hall {PROJECTS} --user anna --reader ben --recycle-bin",
         f"create templates {PROJECTS}",
         "nfs setup",
-        f"nfs create website --volume {PROJECTS} --directory bakery-website --rw 10.77.0.40 --ro 10.77.0.0/24",
+        f"nfs create website --volume {PROJECTS} --directory bakery-website --rw 10.77.0.40 --ro 10.77.0.0/24"
+        " --accept-lost-updates",
     ):
         run_app(lab, "share", *line.split(), "--yes")
     _fill_failover_volume(lab)

@@ -37,7 +37,7 @@ def set_up_shares(lab: Lab) -> None:
     run_app(lab, "share", "nfs", "setup", "--yes")
     for version in (3, 4):
         settings = (f"--volume={VOLUME}", f"--directory=nfs{version}", "--rw=10.77.0.0/24", f"--versions={version}")
-        run_app(lab, "share", "nfs", "create", f"nfs{version}", *settings, "--yes")
+        run_app(lab, "share", "nfs", "create", f"nfs{version}", *settings, "--accept-lost-updates", "--yes")
 
 
 def printed_smb_command(lab: Lab, share: str) -> str:

@@ -10,7 +10,7 @@ from nasclustergui.core.access.texts import grant_lines
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import AccessEffect, Consequence, bullet_list
-from nasclustergui.subsystems.share.access.grants import bypassing_grants, is_restricted, share_grants
+from nasclustergui.subsystems.share.access.grants import bypassing_grants, has_access_list, share_grants
 from nasclustergui.subsystems.share.access.prediction import users_with_changes
 from nasclustergui.subsystems.share.access.routes import EntryPoint, entry_points
 from nasclustergui.subsystems.share.model import ShareState
@@ -34,7 +34,7 @@ def widens_existing_access(before: ShareState, after: ShareState) -> bool:
 
 def _has_list(point: EntryPoint) -> bool:
     if point.share:
-        return is_restricted(point.share) or bool(point.share.parameter_value("hosts allow"))
+        return has_access_list(point.share)
     return not any(admission.grant.is_public for admission in point.admissions)
 
 

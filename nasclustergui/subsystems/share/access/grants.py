@@ -112,6 +112,11 @@ def is_restricted(share: SmbShare) -> bool:
     return has_lists or share.has_user_directories or "acl_xattr" in share.vfs_modules
 
 
+def has_access_list(share: SmbShare) -> bool:
+    """Return whether the share keeps some users or some computers from its files."""
+    return is_restricted(share) or bool(share.parameter_value("hosts allow"))
+
+
 def bypassing_grants(points: Sequence[EntryPoint], target: EntryPoint) -> list[Grant]:
     """Return the grants with which clients get more of a restricted share than the share itself gives them."""
     if target.share is None or not is_restricted(target.share):

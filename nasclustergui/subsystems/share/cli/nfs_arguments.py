@@ -28,6 +28,11 @@ def add_commands(commands: CommandGroup) -> None:
     add("delete", _("delete an export and keep its files"), "nfs.cli:delete", name, runs_plan=True)
 
 
+def add_bypass_option(parser: ArgumentParser) -> None:
+    text = _("go ahead although NFS clients bypass a share's user lists, networks or Windows ACLs")
+    parser.add_argument("--accept-nfs-bypass", action="store_true", help=text)
+
+
 def _add_settings(parser: ArgumentParser) -> None:
     add = parser.add_argument
     add("--rw", action="append", metavar="NETWORKS", help=_("the clients that may write, separated by commas"))
@@ -55,3 +60,6 @@ def _add_settings(parser: ArgumentParser) -> None:
         metavar="LIST",
         help=_("NFS versions: 3, 4 or 3,4 (default for a new export: 4)"),
     )
+    text = _("go ahead although clients of a GlusterFS volume can lose each other's changes")
+    add("--accept-lost-updates", action="store_true", help=text)
+    add_bypass_option(parser)

@@ -7,6 +7,7 @@ from functools import partial
 
 from nasclustergui.console.commands import CommandGroup, whole_number
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.cli.nfs_arguments import add_bypass_option
 from nasclustergui.subsystems.share.smb.model import SharePurpose
 
 
@@ -31,9 +32,11 @@ def _add_share_commands(commands: CommandGroup) -> None:
     text = _("the preset, which cannot be changed later (default: team)")
     create.add_argument("--purpose", dest="preset", choices=purposes, default=SharePurpose.TEAM.value, help=text)
     _add_share_settings(create)
+    add_bypass_option(create)
     text = _("change the given settings of an SMB share")
     edit = commands.add_command("set", text, "smb.cli:edit", share, runs_plan=True, aliases=("edit",))
     _add_share_settings(edit)
+    add_bypass_option(edit)
     _add_keep_sessions_option(edit)
     text = _("remove the rights for others from the files of an SMB share")
     commands.add_command("close-to-others", text, "smb.cli:close_to_others", share, runs_plan=True)

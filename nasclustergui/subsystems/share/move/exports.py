@@ -11,6 +11,7 @@ from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.move.model import ShareMove, location_of
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.nfs.plans import plan_create_export, plan_delete_export
+from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.nfs.servers import require_config
 
 
@@ -26,7 +27,7 @@ def delete_export_steps(state: ShareState, share: str, export: NfsExport | None)
 
 
 def create_export_steps(state: ShareState, share: str, export: NfsExport | None) -> tuple[Step, ...]:
-    """Return no steps if it exists. One of its name in another place is replaced."""
+    """Return no steps if it exists. One of its name in another place is replaced. Its risks are not new."""
     if export is None:
         return ()
     config = require_config(state)
@@ -35,7 +36,7 @@ def create_export_steps(state: ShareState, share: str, export: NfsExport | None)
             return ()
         others = tuple(other for other in config.exports if other is not existing)
         state = with_nfs_config(state, replace(config, exports=others))
-    return plan_create_export(_without_share(state, share), export, cluster="").steps
+    return plan_create_export(_without_share(state, share), export, cluster="", accepted=tuple(NfsRisk)).steps
 
 
 def _without_share(state: ShareState, name: str) -> ShareState:

@@ -14,7 +14,7 @@ from nasclustergui.console.objects import is_show_command, print_objects, select
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
 from nasclustergui.console.terminal import print_stderr
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import read_state
 from nasclustergui.subsystems.share.model import ShareState
@@ -28,6 +28,7 @@ from nasclustergui.subsystems.share.nfs.columns import (
 from nasclustergui.subsystems.share.nfs.directory import plan_set_export_owner
 from nasclustergui.subsystems.share.nfs.facts import read_setup_facts
 from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
+from nasclustergui.subsystems.share.nfs.risks import accepted_risks, lost_updates_notes
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.status_text import nfs_json
 from nasclustergui.subsystems.share.nfs.validation import split_clients
@@ -39,6 +40,11 @@ def list_exports(session: Session, options: Namespace) -> Exit:
     for server in state.nfs.servers:
         if server.error:
             print_stderr(server.error)
+    shown = [
+        export for export in state.nfs.exports if not is_show_command(options) or export.name == options.shown_name
+    ]
+    for note in () if options.json else lost_updates_notes(state, shown):
+        print_stderr(join_sentences(note.title, note.text))
     health = assess_health(options, "share", state)
     if is_show_command(options):
         return _show_export(state, options, health)
@@ -65,12 +71,20 @@ def set_up(session: Session, options: Namespace) -> Exit:
 
 def create(session: Session, options: Namespace) -> Exit:
     export = NfsExport(options.name, options.volume, directory=options.directory, **_given_settings(options))
-    plan = plans.plan_create_export(read_state(session), export, session.profile.name, options.owner)
+    plan = plans.plan_create_export(
+        read_state(session), export, session.profile.name, options.owner, accepted=accepted_risks(options)
+    )
     return run_plan_command(session, plan, options)
 
 
 def edit(session: Session, options: Namespace) -> Exit:
-    plan = plans.plan_change_export(read_state(session), options.name, _given_settings(options), session.profile.name)
+    plan = plans.plan_change_export(
+        read_state(session),
+        options.name,
+        _given_settings(options),
+        session.profile.name,
+        accepted=accepted_risks(options),
+    )
     return run_plan_command(session, plan, options)
 
 

@@ -11,6 +11,7 @@ from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, GRACE_SECONDS, is_edited_by_hand
 from nasclustergui.subsystems.share.nfs.failover import export_notes
 from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport, NfsServer, NfsState, Squash
+from nasclustergui.subsystems.share.nfs.risks import failover_advice
 
 
 def failover_text() -> str:
@@ -51,7 +52,11 @@ def stale_content_warning() -> Consequence:
         "It keeps an old listing, or a file's old content if the size is the same, so updates under a separate lock "
         "file can be lost. Append, or use NFS 4 and lock the file itself. Always mount with “lookupcache=none”."
     )
-    return Consequence(Severity.WARN, _("A client can miss the second of two changes within one second"), text)
+    return Consequence(
+        Severity.WARN,
+        _("A client can miss the second of two changes within one second"),
+        join_sentences(text, failover_advice()),
+    )
 
 
 def umask_note(severity: Severity) -> Consequence:

@@ -7,6 +7,7 @@ from dataclasses import asdict
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QLineEdit, QSpinBox
 
+from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.dialogs import FactsForm
@@ -16,6 +17,7 @@ from nasclustergui.subsystems.share.nfs.directory import EVERYONE, plan_set_expo
 from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts, read_setup_facts
 from nasclustergui.subsystems.share.nfs.model import GANESHA_NOBODY, NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export
+from nasclustergui.subsystems.share.nfs.risk_dialogs import RiskCheckBoxes
 from nasclustergui.subsystems.share.nfs.servers import require_config
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.validation import MAX_ID, split_clients
@@ -75,6 +77,7 @@ class NfsExportDialog(StateForm[ShareState]):
         description = _("Only the listed clients have access. Squashed users act as the anonymous user.")
         super().__init__(context, title, description, _EXPORT_SIZE)
         self._initial = export
+        self.risks = RiskCheckBoxes(self)
         self.name = QLineEdit(export.name)
         volumes = sorted(
             shareable_volumes(context.state), key=lambda name: (name in context.state.failover_volumes, name)
@@ -121,7 +124,11 @@ class NfsExportDialog(StateForm[ShareState]):
         ]
         if not self._initial.name:
             rows.append(side_by_side(self.add_field("owner", _("Owner"), self.owner, _owner_hint())))
-        self.build_form(*rows)
+        self.build_form(*rows, self.risks)
+
+    def mark_invalid_field(self, error: NasError | None) -> str:
+        self.risks.offer_for_error(error)
+        return super().mark_invalid_field(error)
 
     def make_plan(self) -> Plan:
         export = NfsExport(
@@ -138,8 +145,11 @@ class NfsExportDialog(StateForm[ShareState]):
             allows_any_port=self._initial.allows_any_port,
             volume_port=self._initial.volume_port,
         )
+        accepted = self.risks.accepted()
         if not self._initial.name:
-            return plan_create_export(self._state, export, self._cluster_name, self.owner.text().strip())
+            return plan_create_export(
+                self._state, export, self._cluster_name, self.owner.text().strip(), accepted=accepted
+            )
         # Only the edited fields, so that another administrator's changes are kept.
         changes = dict(asdict(export).items() - asdict(self._initial).items())
-        return plan_change_export(self._state, export.name, changes, self._cluster_name)
+        return plan_change_export(self._state, export.name, changes, self._cluster_name, accepted=accepted)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -26,6 +26,7 @@ from nasclustergui.subsystems.share.nfs.consequences import (
 from nasclustergui.subsystems.share.nfs.directory import directory_consequences, directory_steps
 from nasclustergui.subsystems.share.nfs.failover import require_server_for, with_volume_port
 from nasclustergui.subsystems.share.nfs.model import NfsExport
+from nasclustergui.subsystems.share.nfs.risks import NfsRisk, check_export_risks
 from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step, requires_restart
@@ -45,7 +46,9 @@ from nasclustergui.subsystems.share.volume_options import (
 
 
 @rebuildable_from_fresh_state
-def plan_create_export(state: ShareState, export: NfsExport, cluster: str, owner: str = "") -> Plan:
+def plan_create_export(
+    state: ShareState, export: NfsExport, cluster: str, owner: str = "", *, accepted: Collection[NfsRisk] = ()
+) -> Plan:
     """Plan a new export. `owner` is as for `plan_set_export_owner`, or "" for the default."""
     config = require_config(state)
     export = replace(validate_export(with_volume_port(state, config, export)), id=config.revision + 1)
@@ -58,6 +61,7 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str, owner
         text = _("There is no started volume named “{volume}”.").format(volume=export.volume)
         raise InvalidInput(text, field="volume")
     require_server_for(config, export)
+    check_export_risks(state, None, export, accepted)
     locking_steps = tuple(posix_locking_steps(state, export, (*config.exports, export)))
     notes = () if export.is_on_failover_volume else (readdir_failure_note(), volume_options_consequence(export.volume))
     plan = _plan_exports(
@@ -86,13 +90,16 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str, owner
 
 
 @rebuildable_from_fresh_state
-def plan_change_export(state: ShareState, name: str, changes: Mapping[str, Any], cluster: str) -> Plan:
+def plan_change_export(
+    state: ShareState, name: str, changes: Mapping[str, Any], cluster: str, *, accepted: Collection[NfsRisk] = ()
+) -> Plan:
     """Plan new values for some fields of `NfsExport`. Its name and location cannot change."""
     config = require_config(state)
     before = config.require_export(name)
     export = validate_export(replace(before, **changes), is_new=False)
     if export == before:
         raise AlreadyInEffect(_("The export already has these settings."))
+    check_export_risks(state, before, export, accepted)
     at_once = Consequence(Severity.INFO, _("The change also applies to existing mounts"), clients_text(state.nfs))
     return _plan_exports(
         state,

@@ -26,6 +26,7 @@ from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.cli.state import print_problems, read_configured_state, read_fresh_state, read_state
 from nasclustergui.subsystems.share.file_import.health import import_status, import_status_text
 from nasclustergui.subsystems.share.home_folders.usage import home_usage_text, homes_in
+from nasclustergui.subsystems.share.nfs.risks import accepted_risks
 from nasclustergui.subsystems.share.size_limits.usage import usage_text
 from nasclustergui.subsystems.share.smb.bin_plans import plan_empty_recycle_bins
 from nasclustergui.subsystems.share.smb.columns import share_json, share_table
@@ -102,7 +103,8 @@ def create(session: Session, options: Namespace) -> Exit:
     storage = storage_named(state, spec.volume)
     require_features(storage, spec)
     quotas = _read_quotas(session, spec.volume) if spec.has_limit and not storage.is_failover else None
-    return run_plan_command(session, plan_create_share(state, spec, session.profile.name, quotas), options)
+    plan = plan_create_share(state, spec, session.profile.name, quotas, accepted=accepted_risks(options))
+    return run_plan_command(session, plan, options)
 
 
 def edit(session: Session, options: Namespace) -> Exit:
@@ -111,7 +113,13 @@ def edit(session: Session, options: Namespace) -> Exit:
     volume = require_registry_share(state, options.name).gluster_volume
     quotas = _read_quotas(session, volume) if volume and changes.keys() & LIMIT_FIELDS else None
     plan = plan_edit_share(
-        state, options.name, changes, session.profile.name, quotas, keep_sessions=options.keep_sessions
+        state,
+        options.name,
+        changes,
+        session.profile.name,
+        quotas,
+        keep_sessions=options.keep_sessions,
+        accepted=accepted_risks(options),
     )
     return run_plan_command(session, plan, options)
 

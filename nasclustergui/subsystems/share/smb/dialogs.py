@@ -20,6 +20,7 @@ from nasclustergui.subsystems.share.domain.search_dialog import add_domain_searc
 from nasclustergui.subsystems.share.home_folders.consequences import shared_limit_warning
 from nasclustergui.subsystems.share.home_folders.usage import has_unenforced_homes
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.nfs.risk_dialogs import RiskCheckBoxes
 from nasclustergui.subsystems.share.size_limits.usage import has_differing_size
 from nasclustergui.subsystems.share.smb.connect import connection_texts, server_names
 from nasclustergui.subsystems.share.smb.model import (
@@ -57,6 +58,7 @@ class _ShareForm(FormDialog):
         self._reader = context.reader
         self._quotas: dict[str, VolumeQuotas | NasError] = {}
         self._context = context
+        self.risks = RiskCheckBoxes(self)
         self.comment = QLineEdit(spec.comment)
         self.size_limit = QLineEdit(_size_text(spec.size_limit), placeholderText=_("No limit"))
         self.user_limit = QLineEdit(_size_text(spec.user_limit), placeholderText=_("No limit"))
@@ -119,6 +121,7 @@ class _ShareForm(FormDialog):
         columns = (as_widget(col(*column.values(), gap=2)) for column in self._switch_columns)
         self.build_layout(
             *leading,
+            self.risks,
             _equal_fields(
                 self.add_field("comment", _("Comment"), self.comment),
                 self.add_field("user_limit", _("Limit per user, such as 20GB"), self.user_limit),
@@ -153,6 +156,10 @@ class _ShareForm(FormDialog):
             warning = shared_limit_warning(*self._limits().values())
         self.limit_warning.set_text(join_sentences(_("All users share the size limit."), warning))
         self.limit_warning.setVisible(self._has_user_directories)
+
+    def mark_invalid_field(self, error: NasError | None) -> str:
+        self.risks.offer_for_error(error)
+        return super().mark_invalid_field(error)
 
     def _limits(self) -> dict[str, int]:
         per_user = self.user_limit.text() if self._has_user_directories else ""
@@ -256,7 +263,7 @@ class CreateShareDialog(_ShareForm):
         storage = storage_named(self._state, spec.volume)
         require_features(storage, spec)
         quotas = self._require_quotas(spec.volume) if spec.has_limit and not storage.is_failover else None
-        return plan_create_share(self._state, spec, self._cluster_name, quotas)
+        return plan_create_share(self._state, spec, self._cluster_name, quotas, accepted=self.risks.accepted())
 
 
 class EditShareDialog(_ShareForm):
@@ -279,7 +286,9 @@ class EditShareDialog(_ShareForm):
     def make_plan(self) -> Plan:
         changes = {name: value for name, value in self._settings().items() if value != self._initial[name]}
         quotas = self._require_quotas(self._volume) if self._volume and changes.keys() & LIMIT_FIELDS else None
-        return plan_edit_share(self._state, self._name, changes, self._cluster_name, quotas)
+        return plan_edit_share(
+            self._state, self._name, changes, self._cluster_name, quotas, accepted=self.risks.accepted()
+        )
 
 
 class ConnectDialog(DialogFrame):

@@ -30,6 +30,7 @@ from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, 
 from nasclustergui.subsystems.share.move.guards import refuse_copy_of_share
 from nasclustergui.subsystems.share.move.model import move_record
 from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
+from nasclustergui.subsystems.share.nfs.risks import NfsRisk, check_share_risks
 from nasclustergui.subsystems.share.reserved import probe_share_name
 from nasclustergui.subsystems.share.round_trips import VolumeRoot, account_consequence, new_share_steps
 from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
@@ -95,7 +96,14 @@ _LOCKED_RESOURCES = ("share/smb",)
 
 
 @rebuildable_from_fresh_state
-def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: VolumeQuotas | None = None) -> Plan:
+def plan_create_share(
+    state: ShareState,
+    spec: ShareSpec,
+    cluster: str,
+    quotas: VolumeQuotas | None = None,
+    *,
+    accepted: Collection[NfsRisk] = (),
+) -> Plan:
     """A limit needs the `quotas` of the volume."""
     node = require_registry_node(state)
     spec = replace(with_account_names(spec, node), directory=spec.directory.strip("/"))
@@ -123,6 +131,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
     created = replace(located, parameters=parameters, is_on_failover_volume=storage.is_failover)
     require_modules(state, created.vfs_modules)
     require_prerequisites(state, created)
+    check_share_risks(state, None, created, accepted)
     limit = storage.size_limit_change(spec.directory, spec.size_limit, quotas) if spec.size_limit else SizeLimitChange()
     homes = user_limit_change(state, None, created, quotas) if spec.user_limit else UserLimitChange()
     served = replace(
@@ -188,6 +197,7 @@ def plan_edit_share(
     quotas: VolumeQuotas | None = None,
     *,
     keep_sessions: bool = False,
+    accepted: Collection[NfsRisk] = (),
 ) -> Plan:
     """`changes` has the fields of `ShareSpec` to change, so that other people's changes to the rest are kept."""
     share = require_registry_share(state, name)
@@ -227,6 +237,7 @@ def plan_edit_share(
     added_modules = set(edited.vfs_modules) - set(share.vfs_modules)
     require_modules(state, sorted(added_modules))
     require_prerequisites(state, edited)
+    check_share_risks(state, share, edited, accepted)
     consequences = [
         *setting_consequences(current, spec, node),
         *log.consequences,

@@ -18,6 +18,7 @@ from nasclustergui.subsystems.share.nfs.health import nfs_problems
 from nasclustergui.subsystems.share.nfs.impact import nfs_impact, nfs_takeover_effects, pending_exports
 from nasclustergui.subsystems.share.nfs.model import NfsConfig
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export
+from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from tests.support import failover_states
 from tests.support.failover_nfs import (
@@ -50,7 +51,7 @@ def test_export_gets_a_port_and_is_hidden_from_the_nodes_own_servers() -> None:
 
 
 def test_export_that_is_created_again_on_glusterfs_loses_its_port() -> None:
-    plan = plan_create_export(PREPARED, replace(EXPORT, volume="files"), "lab")
+    plan = plan_create_export(PREPARED, replace(EXPORT, volume="files"), "lab", accepted=tuple(NfsRisk))
     assert not written_config(plan).require_export("projects").is_on_failover_volume
 
 

@@ -23,6 +23,7 @@ from nasclustergui.subsystems.share.nfs.impact import (
 from nasclustergui.subsystems.share.nfs.model import NfsExport, NfsServer, UnmanagedExport
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export, plan_delete_export
 from nasclustergui.subsystems.share.nfs.read import parse_server
+from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.setup.membership import join_steps
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbSetupFacts
@@ -45,7 +46,7 @@ def test_text_never_becomes_configuration(field: str, text: str) -> None:
 
 def test_export_is_stored_exactly_with_the_most_specific_client_first() -> None:
     export = replace(NEW, directory="Büro [1]/it's")
-    text = plan_create_export(SERVING, export, "lab").steps[-1].command.stdin.decode()
+    text = plan_create_export(SERVING, export, "lab", accepted=tuple(NfsRisk)).steps[-1].command.stdin.decode()
     assert parse_config("node1", text).exports == (BUILDS, replace(export, id=2))
     assert text.index("10.20.0.57; Access_Type = RO") < text.index("10.20.0.0/24; Access_Type = RW")
 
@@ -119,7 +120,10 @@ def test_adding_nfs4_restarts_but_adding_nfs3_reloads() -> None:
 
 def test_plan_names_the_exports_that_a_reload_removes() -> None:
     state = with_servers(SERVING, "node2", unmanaged_exports=(UnmanagedExport("/scans"),))
-    assert "node2 are removed: /scans" in plan_create_export(state, NEW, "lab").consequences[0].title
+    assert (
+        "node2 are removed: /scans"
+        in plan_create_export(state, NEW, "lab", accepted=tuple(NfsRisk)).consequences[0].title
+    )
 
 
 def test_caching_volume_and_invalid_central_version_are_drift(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -17,6 +17,7 @@ from nasclustergui.subsystems.share.availability import share_status
 from nasclustergui.subsystems.share.model import PoolVolume, ShareDirectory, ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.config import parse_config, render_config
 from nasclustergui.subsystems.share.nfs.plans import plan_create_export
+from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
 from nasclustergui.subsystems.share.round_trips import disable_steps, enable_steps
 from nasclustergui.subsystems.share.smb.model import ShareSpec
@@ -237,7 +238,9 @@ def test_new_share_export_and_node_keep_round_trips_complete() -> None:
     steps = plan_create_share(WITH_ROUND_TRIPS, ShareSpec("films", "media"), "lab").steps
     assert any(step.command.argv[-2:] == ("S-1-22-1-60999:DENIED/0x0/FULL", "films") for step in steps)
     assert steps[-1].title == "Store nascluster-probe-media in Samba's registry"
-    plan = plan_create_export(replace(SERVING, uses_round_trips=True), replace(BUILDS, name="more"), "lab")
+    plan = plan_create_export(
+        replace(SERVING, uses_round_trips=True), replace(BUILDS, name="more"), "lab", accepted=tuple(NfsRisk)
+    )
     config = parse_config("node1", plan.steps[-1].command.stdin.decode())
     assert [(export.name, export.id) for export in config.all_exports] == [
         ("builds", 1),

@@ -9,6 +9,7 @@ import pytest
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.plans import plan_create_export, plan_delete_export
+from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes, stock_homes_step
 from nasclustergui.subsystems.share.smb.updates import POSIX_LOCKING, parameter_updates
 from tests.support.nfs import BUILDS, SERVING, with_servers
@@ -54,7 +55,9 @@ def test_new_share_has_posix_locks_only_for_an_export(directory: str, value: str
 def test_exports_switch_posix_locking() -> None:
     team = with_parameters(share("team"), {POSIX_LOCKING: "no"})
     state = replace(SERVING, shares=(team, share("builds")))
-    created = plan_create_export(state, replace(BUILDS, name="inner", directory="team/inner"), "lab")
+    created = plan_create_export(
+        state, replace(BUILDS, name="inner", directory="team/inner"), "lab", accepted=tuple(NfsRisk)
+    )
     assert locking_commands(created) == [("delparm", "--", "team", POSIX_LOCKING)]
     deleted = plan_delete_export(state, "builds", "lab")
     assert locking_commands(deleted) == [("setparm", "--", "builds", POSIX_LOCKING, "no")]
