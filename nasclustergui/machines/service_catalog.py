@@ -12,6 +12,7 @@ GLUSTERD_PORT = 24007
 BRICK_PORTS = PortRule(first=49152, last=60999)  # Each brick picks a random one.
 CEPH_MONITOR_PORTS = (3300, 6789)
 CEPH_DAEMON_PORTS = PortRule(first=6800, last=7568)  # Managers, OSDs and metadata servers
+CEPH_TABLE = "inet nascluster_ceph"  # The application's nftables table, which guards only these
 ETCD_CLIENT_PORT = 2379
 ETCD_PEER_PORT = 2380
 SWARM_PORT = 2377
@@ -40,6 +41,7 @@ class ServiceDefinition:
         packages: Their Debian names.
         peer_ports: The ports that only the cluster's nodes connect to.
         client_ports: The ports that clients or administrators' workstations connect to as well.
+        has_port_filter: Whether a table of the application decides who connects, so that firewalls need not.
     """
 
     key: str
@@ -48,6 +50,7 @@ class ServiceDefinition:
     units: tuple[str, ...]
     peer_ports: tuple[PortRule, ...] = ()
     client_ports: tuple[PortRule, ...] = ()
+    has_port_filter: bool = False
 
     def port_rules(self, peers: Sequence[str], clients: Sequence[str] = ()) -> tuple[PortRule, ...]:
         """Return the firewall rules for these addresses or networks. Without `clients`, clients may be anywhere."""

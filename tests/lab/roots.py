@@ -35,7 +35,7 @@ TESTING_PACKAGES = (
     "openssh-server", "openssl", "procps", "python3", "restic", "rust-coreutils", "sudo", "sudo-rs", "systemd",
     "systemd-sysv", "tzdata", "util-linux", "xfsprogs",
     "ceph-mds", "ceph-mgr", "ceph-mon", "ceph-osd", "ceph-volume", "radosgw",
-    "acl", "ctdb", "ethtool", "samba", "samba-vfs-glusterfs", "smbclient", "wsdd",
+    "acl", "ctdb", "ethtool", "nftables", "samba", "samba-vfs-glusterfs", "smbclient", "wsdd",
 )  # fmt: skip
 # A minimal installation. Python's library, without the python3 command, and the CA certificates are included because
 # setting them up would take most of the time of every installation of GlusterFS.

@@ -2,25 +2,36 @@
 
 from __future__ import annotations
 
+import shlex
+import subprocess
 from contextlib import closing
+from pathlib import Path
 
 import pytest
 
 from nasclustergui.cluster.add_service.dialog import InstallServiceDialog
 from nasclustergui.console.exit_codes import Exit
+from nasclustergui.subsystems.ceph.safeguards.rules import RULES_FILE, UNIT
+from nasclustergui.subsystems.ceph.safeguards.steps import CRASH_KEYRING
+from nasclustergui.subsystems.ceph.setup.model import ADMIN_KEYRING
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.window.services_dialog import ServicesDialog
 from tests.lab.ceph_reading import CEPH_LAB
 from tests.lab.ceph_window import TIMEOUT, rbd_json
 from tests.lab.cluster import Lab
-from tests.lab.docker_cli import CommandLine, problem_titles
+from tests.lab.docker_cli import CommandLine, endpoint_outcomes, problem_titles
 from tests.lab.full_window import FullWindow
+from tests.lab.inside import hub_command
 from tests.lab.netns import on_hub
+from tests.lab.paths import HUB_ADDRESS
 from tests.lab.procs import wait_until
 from tests.lab.services import ceph
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {**CEPH_LAB, "ceph": 0, "ceph_installed": True, "os": "debian13", "blank_disks": 1, "disk_mb": ceph.OSD_MB}
+
+CRASH = """id=2020-01-01T00:00:00.000000Z_0 && mkdir /var/lib/ceph/crash/$id && cd /var/lib/ceph/crash/$id &&
+printf '{"crash_id": "%s", "timestamp": "%s", "entity_name": "osd.0"}' $id ${id%_0} > meta && touch done"""
 
 
 @pytest.fixture
@@ -70,6 +81,69 @@ def test_update_repairs_the_managers_of_an_earlier_release(cluster: Lab, run: Co
     assert wait_until(lambda: "its modules on node1, node2" in problem_titles(cluster), TIMEOUT, pause=5)
     run("cluster upgrade --yes")
     wait_until_healthy(cluster)
+
+
+def workstation_reaches_ceph(cluster: Lab) -> set[bool]:
+    """Try the ports of a monitor, and the first of an OSD or manager, on each node."""
+    attempts = (
+        cluster.hub("timeout", "1", "bash", "-c", f": < /dev/tcp/{cluster.address(n)}/{port}", check=False)
+        for n in cluster.spec.numbers
+        for port in (3300, 6789, 6800)
+    )
+    return {attempt.returncode == 0 for attempt in attempts}
+
+
+def test_only_named_clients_reach_the_ports(cluster: Lab, run: CommandLine) -> None:
+    assert workstation_reaches_ceph(cluster) == {False}
+    run("ceph access allow 10.77.0.0/29 fd00::7 --yes")
+    assert workstation_reaches_ceph(cluster) == {True}
+    assert "failed" not in endpoint_outcomes(cluster).values()  # The workstation remembers that it got through.
+    run("ceph access deny 10.77.0.0/29 --yes")
+    assert workstation_reaches_ceph(cluster) == {False}
+    assert "failed" not in endpoint_outcomes(cluster).values()
+    assert run.data("ceph access list")["clients"] == ["fd00::7"]
+
+
+def test_filter_outlasts_the_firewall_and_follows_a_storage_network(cluster: Lab, run: CommandLine) -> None:
+    cluster.sh(1, "systemctl start nftables && systemctl restart nftables && systemctl reload nftables")
+    assert wait_until(lambda: workstation_reaches_ceph(cluster) == {False}, TIMEOUT)
+    cluster.exec(3, "nft", "flush", "ruleset")
+    assert "ports on node3 are not restricted" in problem_titles(cluster)
+    cluster.exec(2, "ip", "address", "add", "10.78.0.2/24", "dev", "eth0")
+    run("cluster upgrade --yes")
+    assert "10.78.0.2" in cluster.exec(3, "nft", "list", "ruleset").stdout
+    cluster.exec(2, "ip", "address", "delete", "10.78.0.2/24", "dev", "eth0")
+    assert "is outdated" in problem_titles(cluster)
+    run("cluster upgrade --yes")
+
+
+def test_update_closes_the_ports_of_an_earlier_release_and_keeps_its_client(
+    cluster: Lab, run: CommandLine, tmp_path: Path
+) -> None:
+    for n in cluster.spec.numbers:
+        cluster.sh(n, f"systemctl disable --now {UNIT} && nft flush ruleset && rm {RULES_FILE} {CRASH_KEYRING}")
+    cluster.sh(1, f"runuser -u ceph -- sh -c {shlex.quote(CRASH)}")
+    cluster.exec(1, "systemd-run", "--unit=other", "python3", "-m", "http.server", "--directory=/run/lock", "7000")
+    keyring = tmp_path / "keyring"
+    keyring.write_text(cluster.exec(1, "cat", ADMIN_KEYRING).stdout)
+    client = ("ceph", "--conf=/dev/null", f"--mon-host={cluster.address(1)}", f"--keyring={keyring}")
+    with subprocess.Popen(hub_command(cluster.paths, (*client, "--watch")), stdout=subprocess.PIPE) as watcher:
+        try:
+            titles = problem_titles(cluster)
+            assert "are not restricted" in titles
+            assert "are not reported" in titles
+            assert wait_until(lambda: f"to Ceph: {HUB_ADDRESS}" in run("cluster upgrade --dry-run"), TIMEOUT, pause=2)
+            run("cluster upgrade --yes")
+        finally:
+            watcher.kill()
+    cluster.hub(*client, "fsid")
+    assert wait_until(lambda: ceph.query(cluster.spec, "crash", "ls"), TIMEOUT, pause=2)
+    assert [crash["entity_name"] for crash in ceph.query(cluster.spec, "crash", "ls")] == ["osd.0"]
+    ceph.run_commands(cluster.spec, "crash archive-all")
+    run(f"ceph access deny {HUB_ADDRESS} --yes")
+    assert workstation_reaches_ceph(cluster) == {False}
+    cluster.hub("timeout", "5", "bash", "-c", f": < /dev/tcp/{cluster.address(1)}/7000")
+    assert "are not" not in problem_titles(cluster)
 
 
 def test_repeated_commands_change_nothing(run: CommandLine) -> None:
@@ -124,3 +198,4 @@ def test_daemons_return_after_a_power_cut(cluster: Lab, run: CommandLine) -> Non
     )
     ceph.wait_until_clean(cluster.spec)
     assert cluster.exec(2, "systemctl", "is-active", "ceph-mgr@node2").stdout == "active\n"
+    assert workstation_reaches_ceph(cluster) == {False}

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.console.exit_codes import Exit
+from nasclustergui.machines.service_catalog import CEPH_TABLE
 from tests.lab.cluster import Lab
 from tests.lab.new_cluster import MANAGERS, Workstation
 from tests.lab.procs import wait_until
@@ -80,6 +81,9 @@ def test_added_machine_can_hold_the_volume(cluster: Lab, workstation: Workstatio
     workstation.setup("--yes")
     ceph.wait_until_clean(cluster.spec)
     assert ceph.query(cluster.spec, "osd", "stat")["num_up_osds"] == NEW_NODE
+    for n in cluster.spec.numbers:
+        assert cluster.address(NEW_NODE) in cluster.exec(n, "nft", f"list table {CEPH_TABLE}").stdout
+        assert "r|^/dev/rbd|" in cluster.exec(n, "lvmconfig", "devices/global_filter").stdout
     if cluster.exec(NEW_NODE, "mountpoint", f"/srv/failover/{VOLUME}", check=False).returncode:
         change(workstation, "failover-volume", "move", VOLUME, f"nas{NEW_NODE}")
     assert wait_until(partial(serves_report, cluster), 60, pause=2)

@@ -13,10 +13,12 @@ from nasclustergui.subsystems.ceph.pools.dialogs import CreatePoolDialog, EditPo
 from nasclustergui.subsystems.ceph.s3.client_settings import client_access
 from nasclustergui.subsystems.ceph.s3.dialogs import buckets, users
 from nasclustergui.subsystems.ceph.s3.dialogs.connection import ConnectionDialog
+from nasclustergui.subsystems.ceph.safeguards.dialogs import CephAccessDialog
+from nasclustergui.subsystems.ceph.safeguards.port_filter import CephAccessFacts
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from tests.recorded.ceph_states import healthy
-from tests.recorded.ceph_troubles import cephfs, s3
+from tests.recorded.ceph_troubles import cephfs, s3, safeguards
 from tests.support.cluster_scenes import PROFILE
 
 
@@ -34,6 +36,9 @@ def ceph_dialogs(window: QWidget) -> Iterator[QDialog]:
     yield osds.AddOsdsDialog(context)
     yield osds.ReweightOsdDialog(context, "osd.0")
     yield osds.RestartOsdDialog(context, "osd.0")
+    access = CephAccessDialog(context._replace(state=safeguards.guarded()))
+    access.show_facts(CephAccessFacts(safeguards.guarded()))
+    yield access
     context = context._replace(state=s3.with_store())
     yield users.CreateUserDialog(context)
     yield users.EditUserDialog(context, "backup")

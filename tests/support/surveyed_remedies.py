@@ -28,7 +28,10 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
 from nasclustergui.subsystem.rebuild import NodeIdentity, RebuildTarget
+from nasclustergui.subsystems.ceph.desired import node_needs
 from nasclustergui.subsystems.ceph.manager_modules.plans import plan_repair_manager_modules
+from nasclustergui.subsystems.ceph.safeguards.plans import plan_ceph_access
+from nasclustergui.subsystems.ceph.safeguards.port_filter import CephAccessFacts, cluster_filter, guarded_hosts
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.consul.recovery.model import QuorumSurvey
 from nasclustergui.subsystems.consul.recovery.plans import plan_rebuild_quorum
@@ -206,11 +209,14 @@ def _update_cluster(state: ClusterState, _subject: str) -> Plan:
     corrections = []
     if ceph := state.state_of(CEPH):
         corrections.append(partial(plan_repair_manager_modules, ceph))
+        if guarded_hosts(ceph.hosts) and cluster_filter(ceph) is None:
+            corrections.append(partial(plan_ceph_access, CephAccessFacts(ceph)))
     if pool := state.state_of(GLUSTER):
         corrections.append(partial(plan_install_guard, pool))
         corrections += (partial(plan_start_comparisons, volume, pool) for volume in pool.volumes)
     monitoring = state.state_of(MONITORING)
     needs = (*_smartd_needs(monitoring), *firewall_needs(monitoring, closed_firewalls())) if monitoring else ()
+    needs += tuple(node_needs(ceph)) if ceph else ()
     for node in monitoring.nodes if monitoring else ():
         if needs_message_update(monitoring, node):
             steps = tuple(sync_receivers_steps(monitoring, node, monitoring.receivers))

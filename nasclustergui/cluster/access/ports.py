@@ -17,6 +17,7 @@ from nasclustergui.core.ip_addresses import is_loopback
 from nasclustergui.machines.service_catalog import BRICK_PORTS, CEPH_DAEMON_PORTS, SERVICES
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.ceph.model import DaemonKind
+from nasclustergui.subsystems.ceph.safeguards.port_filter import guarded_hosts
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
@@ -117,6 +118,7 @@ def _use(socket: ListeningSocket, state: ClusterState) -> _PortUse:
         **dict.fromkeys(_PUBLIC_DAEMONS, _PortUse(_("Anyone"), Encryption.NO)),
     }
     by_settings = {"smbd": _smb, "ganesha.nfsd": _nfs, "glusterfsd": _brick, "etcd": _etcd, "radosgw": _gateway}
+    by_settings |= dict.fromkeys(("ceph-mon", "ceph-mgr", "ceph-osd", "ceph-mds"), _ceph)
     judge = by_settings.get(socket.process)
     return judge(socket, state) if judge else fixed.get(socket.process, _PortUse())
 
@@ -178,6 +180,15 @@ def _etcd(socket: ListeningSocket, state: ClusterState) -> _PortUse:
     return _PortUse(
         encryption=Encryption.of(url.startswith("https:") for url in urls if url.endswith(f":{socket.port}"))
     )
+
+
+def _ceph(socket: ListeningSocket, state: ClusterState) -> _PortUse:
+    ceph = state.fresh_state_of(CEPH)
+    host = next((host for host in guarded_hosts(ceph.hosts) if host.node == socket.node), None) if ceph else None
+    port_filter = host.safeguards.port_filter if host and host.safeguards.is_filter_loaded else None
+    if port_filter is None or socket.port in port_filter.other_ports or _audience(socket.port, "tcp", "ceph") is None:
+        return _PortUse()
+    return _PortUse(", ".join((_("The nodes"), *port_filter.clients)))
 
 
 def _gateway(socket: ListeningSocket, state: ClusterState) -> _PortUse:

@@ -22,6 +22,7 @@ from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.ceph.gateways import steps as gateway_steps
 from nasclustergui.subsystems.ceph.gateways.daemons import managed_gateways, require_managed_gateway
+from nasclustergui.subsystems.ceph.gateways.data_pool import bounded_data_pool
 from nasclustergui.subsystems.ceph.gateways.model import PACKAGE, Gateway, S3Settings
 from nasclustergui.subsystems.ceph.gateways.plans import (
     LOCKED_RESOURCE,
@@ -30,6 +31,7 @@ from nasclustergui.subsystems.ceph.gateways.plans import (
     setup_refusal,
 )
 from nasclustergui.subsystems.ceph.key_steps import delete_key_step
+from nasclustergui.subsystems.ceph.safeguards.steps import exemption_steps
 
 _LOCKED_RESOURCES = (LOCKED_RESOURCE, "balancer")
 
@@ -73,6 +75,8 @@ def _plan_gateways(facts: S3Facts, spec: S3SetupSpec) -> Plan:
     state = balancer.expected_state(facts, nodes) if spec.has_balancer else BalancerState()
     certificate = certificate_change(facts, spec, settings, nodes)
     parts = (
+        bounded_data_pool(facts.ceph),
+        LifecycleSteps(exemption_steps(facts.ceph, (settings.port, settings.gateway_port))),
         _preparation(facts, settings, nodes, state),
         balancer.virtual_ip_steps(state, spec, settings) if spec.has_balancer else LifecycleSteps(),
         certificate,

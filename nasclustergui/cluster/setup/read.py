@@ -77,7 +77,9 @@ def read_setup_facts(
 
 
 def _with_ceph(facts: SetupFacts, session: SetupSession, job: Job) -> SetupFacts:
-    addresses = {machine.name: machine.address for machine in facts.storage_machines}
+    """Also read the Ceph nodes that the description omits, since their port filters must admit the new machines."""
+    addresses = {node.name: node.host for node in session.profile.nodes if node.name in session.profile.ceph.nodes}
+    addresses |= {machine.name: machine.address for machine in facts.machines}
     facts = replace(facts, ceph=read_ceph_facts(session.nodes, addresses, job))
     admin_nodes = session.profile.ceph.nodes
     if admin_nodes and not facts.has_failover_volume:

@@ -90,6 +90,9 @@ def find_firewall_changes(
         if node not in servers:
             continue
         allow(node, service.peer_ports, others)
+        if service.has_port_filter:
+            needed[node] += service.client_ports
+            continue
         # Only a rule in the other firewalls shows that the administrator wants the service to be open to all.
         is_public = any(firewalls[other].kind is not FirewallKind.NONE for other in others) and all(
             has_rule(firewalls[other], rule) for other in others for rule in service.client_ports

@@ -18,7 +18,7 @@ from nasclustergui.core.resources import load_compact_script, load_script
 from nasclustergui.machines.files import with_replace_file
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.scripts import shell
-from nasclustergui.machines.service_catalog import ALERTMANAGER_TABLE
+from nasclustergui.machines.service_catalog import ALERTMANAGER_TABLE, CEPH_TABLE
 
 RULES_FILE = "/etc/nascluster-firewall.nft"
 _VRRP_PROTOCOL = 112
@@ -52,7 +52,7 @@ def blocking_chains(ruleset: str) -> Iterator[BlockingChain]:
         if "hook" not in chain or chain["hook"] == "forward" or chain["family"] not in _IP_FAMILIES:
             continue
         table = f"{chain['family']} {chain['table']}"
-        if table == ALERTMANAGER_TABLE:
+        if table in (ALERTMANAGER_TABLE, CEPH_TABLE):
             continue
         reachable = [chain["name"]]
         denies = False

@@ -51,6 +51,13 @@ def _health_actions() -> list[RowAction]:
         ),
         RowAction("unmute", _("Unmute…"), "bell", plan_unmute_check, applies_to=lambda check: check.muted),
         _flags_action(),
+        _cluster_action(
+            "access",
+            _("Client access…"),
+            "shield",
+            _dialog("safeguards.dialogs:CephAccessDialog"),
+            keywords="firewall ports",
+        ),
         _cluster_action("metrics", _("Enable metrics…"), "activity", plan_enable_metrics),
     ]
 

@@ -10,7 +10,7 @@ from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.ceph.availability import is_blocked
 from nasclustergui.subsystems.ceph.features import feature_functions
-from nasclustergui.subsystems.ceph.messenger import messenger_probes
+from nasclustergui.subsystems.ceph.messenger import MESSENGER_PROBE, messenger_probes
 from nasclustergui.subsystems.ceph.model import (
     CephState,
     Listener,
@@ -18,6 +18,7 @@ from nasclustergui.subsystems.ceph.model import (
     Pool,
 )
 from nasclustergui.subsystems.ceph.placement import rule_problem_key
+from nasclustergui.subsystems.ceph.safeguards.port_filter import cluster_filter
 
 POOL_PROBE = "ceph.pool"
 # The names of objects are hashed, so with n objects per OSD and 3 copies, an OSD is left out with a chance of e^-3n.
@@ -30,6 +31,20 @@ MAX_ROUND_TRIP_BYTES = MAX_OBJECTS << 14
 
 
 def endpoints(state: CephState, _profile: Profile) -> Iterator[Endpoint]:
+    """With a port filter, the workstation is expected to reach the daemons only if it is one of the named clients."""
+    port_filter = cluster_filter(state)
+    for endpoint in _endpoints(state):
+        yield _restricted(endpoint, port_filter.sources) if port_filter else endpoint
+
+
+def _restricted(endpoint: Endpoint, sources: tuple[str, ...]) -> Endpoint:
+    probes = (
+        replace(each, allowed_clients=sources) if each.kind == MESSENGER_PROBE else each for each in endpoint.probes
+    )
+    return replace(endpoint, probes=tuple(probes))
+
+
+def _endpoints(state: CephState) -> Iterator[Endpoint]:
     if not state.monitors:
         return
     yield _monitors_endpoint(state)

@@ -5,12 +5,11 @@ from __future__ import annotations
 from datetime import timedelta
 
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.failover_volumes import FAILOVER_CEPH_USER, FAILOVER_POOL
+from nasclustergui.core.failover_volumes import FAILOVER_CEPH_USER, FAILOVER_COPIES, FAILOVER_POOL
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.ceph.cephfs.model import BlocklistEntry
 from nasclustergui.subsystems.ceph.model import CephState, Pool
 
-FAILOVER_POOL_SIZE = 3
 FAILOVER_POOL_MIN_SIZE = 2
 # The agents fence for ten years, and Ceph itself for at most a day.
 _MIN_FENCE_SECONDS = timedelta(days=365).total_seconds()
@@ -49,11 +48,11 @@ def check_failover_pool_redundancy(pool: Pool, *, size: int, min_size: int) -> N
     """Refuse to go below what the pool was created with. A value that was raised may be lowered again."""
     if pool.name != FAILOVER_POOL:
         return
-    loses_replicas = size < min(pool.size, FAILOVER_POOL_SIZE)
+    loses_replicas = size < min(pool.size, FAILOVER_COPIES)
     if loses_replicas or min_size < min(pool.min_size, FAILOVER_POOL_MIN_SIZE):
         text = _("Failover volumes need {size} replicas and min_size {min_size}, so that no flushed file is lost.")
         raise InvalidInput(
-            text.format(size=FAILOVER_POOL_SIZE, min_size=FAILOVER_POOL_MIN_SIZE),
+            text.format(size=FAILOVER_COPIES, min_size=FAILOVER_POOL_MIN_SIZE),
             hint=_("Replace failed disks, or add OSDs."),
             field="size" if loses_replicas else "min_size",
         )

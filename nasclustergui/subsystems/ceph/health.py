@@ -15,6 +15,7 @@ from nasclustergui.subsystems.ceph.features import feature_functions
 from nasclustergui.subsystems.ceph.manager_modules.health import is_explained_by_bcrypt, module_problems
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, HealthCheck, HealthStatus
 from nasclustergui.subsystems.ceph.placement import has_shortfall, is_blocked_by_rule, rule_problems
+from nasclustergui.subsystems.ceph.safeguards.health import safeguard_problems
 
 # Ceph rates these as warnings, although clients are blocked.
 _OUTAGE_CHECKS = frozenset({"PG_AVAILABILITY", "POOL_FULL", "OBJECT_UNFOUND", "FS_WITH_FAILED_MDS"})
@@ -35,6 +36,7 @@ def problems(state: CephState, unreachable: Collection[str] = ()) -> tuple[Probl
     found += _blocklist_problems(state)
     found += key_problems(state)
     found += module_problems(state)
+    found += safeguard_problems(state)
     found += _availability_problems(state)
     found += _unreported_monitor_problems(state)
     found += _unreported_osd_problems(state)

@@ -1,4 +1,4 @@
-"""Ask the nodes for their addresses, their mapped images and their object gateways."""
+"""Ask the nodes for their addresses, their mapped images, their object gateways and their safeguards."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.ceph.model import CephHost, ImageMapping
 from nasclustergui.subsystems.ceph.parse import translate_parse_errors
+from nasclustergui.subsystems.ceph.safeguards.parse import parse_safeguards, safeguards_script
 
 HOST_TIMEOUT = 10.0  # Seconds
 
@@ -24,7 +25,7 @@ HOST_TIMEOUT = 10.0  # Seconds
 def read_host(node: Node, fsid: str, job: Job) -> CephHost:
     """Read one node. Images of another cluster than `fsid` are left out, unless that is empty."""
     script = load_compact_script("ceph", "host.sh").replace("OWN_INTERFACES", NODE_INTERFACES_SCRIPT)
-    command = replace(shell(script, timeout=HOST_TIMEOUT), include_in_recording=False)
+    command = replace(shell(safeguards_script() + script, timeout=HOST_TIMEOUT), include_in_recording=False)
     return parse_host(node.name, node.run(command.as_side_effect_free(), job), fsid)
 
 
@@ -51,6 +52,7 @@ def parse_host(node: str, result: Result, fsid: str) -> CephHost:
             mappings=tuple(_mappings(node, tags.get("mapping", ()), fsid)),
             rbdmap_images=tuple(spec if "/" in spec else f"rbd/{spec}" for spec in tags.get("boot", ())),
             gateway_units=tuple(sorted({unit for unit in tags.get("gateway", ()) if _is_of_cluster(unit, fsid)})),
+            safeguards=parse_safeguards(tags),
         )
 
 

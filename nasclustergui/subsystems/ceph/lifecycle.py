@@ -18,6 +18,8 @@ from nasclustergui.subsystems.ceph.gateways.daemons import managed_gateways
 from nasclustergui.subsystems.ceph.gateways.read import read_gateway_state
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState, DaemonKind, Osd
+from nasclustergui.subsystems.ceph.safeguards.plans import naming_advice
+from nasclustergui.subsystems.ceph.safeguards.port_filter import cluster_filter
 
 
 def lifecycle_steps(state: CephState, node: str, event: LifecycleEvent) -> LifecycleSteps:
@@ -29,6 +31,9 @@ def lifecycle_steps(state: CephState, node: str, event: LifecycleEvent) -> Lifec
         return LifecycleSteps(tuple(_undrain_step(state, osd) for osd in osds if "noout" in osd.flags))
     if event == LifecycleEvent.LEAVE and (daemons := _daemons_on(state, node)):
         return _refuse_removal(node, daemons)
+    if event == LifecycleEvent.LEAVE and cluster_filter(state):
+        title = _("{node} can no longer connect to Ceph").format(node=node)
+        return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, naming_advice()),))
     return LifecycleSteps()
 
 

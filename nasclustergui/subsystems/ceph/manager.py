@@ -32,6 +32,7 @@ from nasclustergui.subsystems.ceph.model import DRIVER, CephHost, CephState
 from nasclustergui.subsystems.ceph.pool_prober import PoolProber
 from nasclustergui.subsystems.ceph.read import ClusterReader
 from nasclustergui.subsystems.ceph.s3.prober import S3_ROUND_TRIP, run_round_trip
+from nasclustergui.subsystems.ceph.safeguards.port_filter import CephAccessFacts
 
 if TYPE_CHECKING:
     from nasclustergui.subsystems.ceph.cephfs.hosts import MetadataHost
@@ -116,6 +117,15 @@ class CephManager(Manager[CephState]):
     def read_host(self, node: str, job: Job) -> CephHost:
         return hosts.read_host(self.nodes[node], self._fsid, job)
 
+    def with_current_hosts(self, state: CephState, job: Job) -> CephState:
+        """Return the state with the nodes as they are now. A poll lists them only in the background."""
+        return replace(state, hosts=hosts.read_hosts(self.nodes, state.hosts, state.fsid, job))
+
+    def read_access_facts(self, job: Job) -> CephAccessFacts:
+        from nasclustergui.subsystems.ceph.safeguards.read import read_access_facts
+
+        return read_access_facts(self.nodes, self.with_current_hosts(self.read(job), job), job)
+
     def read_metadata_host(self, node: str, job: Job) -> MetadataHost:
         from nasclustergui.subsystems.ceph.cephfs.hosts import read_metadata_host
 
@@ -170,6 +180,7 @@ class CephManager(Manager[CephState]):
 
         return {
             CephState: lambda _old, replanner: replanner.read_cached(CephState, self.read_once),
+            CephAccessFacts: lambda _old, replanner: self.read_access_facts(replanner.job),
             MetadataHost: lambda old, replanner: self.read_metadata_host(old.node, replanner.job),
         }
 

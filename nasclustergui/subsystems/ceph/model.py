@@ -16,6 +16,7 @@ from nasclustergui.subsystems.ceph.cephfs.model import BlocklistEntry, CephFsInv
 from nasclustergui.subsystems.ceph.crush_rule import CrushRule
 from nasclustergui.subsystems.ceph.gateways.model import GatewayService
 from nasclustergui.subsystems.ceph.s3.model import ObjectStore
+from nasclustergui.subsystems.ceph.safeguards.model import NodeSafeguards
 
 DRIVER = "ceph"  # The `Step.driver` of Ceph's plan steps
 _RECOVERING_STATES = frozenset({"peering", "activating", "recovering", "recovery_wait", "backfilling", "backfill_wait"})
@@ -398,6 +399,7 @@ class CephHost:
     rbdmap_images: tuple[str, ...] = ()
     error: str = ""
     gateway_units: tuple[str, ...] = ()
+    safeguards: NodeSafeguards = field(default_factory=NodeSafeguards)
 
 
 @dataclass(frozen=True)

@@ -36,6 +36,8 @@ class CephSubsystem(Subsystem["CephState", "CephManager"]):
     lifecycle_steps = lazy_hook("lifecycle")
     read_lifecycle_steps = lazy_hook("lifecycle")
     endpoint_resources = ("ceph/gateways",)
+    read_node_needs = lazy_hook("desired")
+    read_address_steps = lazy_hook("address_change")
     read_corrections = lazy_hook("corrections")
     read_rebuild_steps = lazy_hook("rebuild.read")
     node_components = lazy_hook("node_components")

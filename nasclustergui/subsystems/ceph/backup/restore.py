@@ -36,6 +36,7 @@ from nasclustergui.subsystems.ceph.manager_modules.steps import module_workaroun
 from nasclustergui.subsystems.ceph.rebuild.model import OsdDisk, usable_disk
 from nasclustergui.subsystems.ceph.rebuild.plans import activate_osd_step, start_daemon_step
 from nasclustergui.subsystems.ceph.rebuild.read import find_daemons_command, parse_disks
+from nasclustergui.subsystems.ceph.safeguards.steps import crash_report_steps, load_filter_step
 from nasclustergui.subsystems.ceph.setup.steps import monitor_is_in_quorum
 
 OsdsByNode = Mapping[str, Mapping[SavedOsd, OsdDisk]]
@@ -73,6 +74,7 @@ def read_restore_steps(cluster: Cluster, target: RestoreTarget, job: Job) -> Res
     missing = find_missing_osds(data.osds, [osd for osds in located.values() for osd in osds])
     if not located:
         return RestoreSteps(left_out=(_("Set it up again."),), is_skipped=True)
+    reporting_nodes = [node for node, saved in target.saved.items() if "crash-reports" in saved.facts]
     title = _("The database of Ceph's monitors is rebuilt from the OSDs")
     text = _(
         "Pools and data are as current as the disks. Keys and settings are those of the backup. Restart all clients."
@@ -80,9 +82,11 @@ def read_restore_steps(cluster: Cluster, target: RestoreTarget, job: Job) -> Res
     return RestoreSteps(
         installation=tuple(package_steps(target, data)),
         recovery=(
+            *(load_filter_step(node) for node, saved in target.saved.items() if "port-filter" in saved.facts),
             *_database_steps(target, data, monitors, located),
             *_start_steps(target, data, monitors, located),
             *client_service_steps(target, data, admin_node=next(iter(monitors))),
+            *(step for node in reporting_nodes for step in crash_report_steps(node)),
         ),
         ports=(gateway_service_definition(data.s3_settings),) if data.s3_settings else (),
         consequences=(Consequence(Severity.WARN, title, text),),

@@ -18,6 +18,7 @@ from nasclustergui.subsystems.ceph import commands
 from nasclustergui.subsystems.ceph.backup.restore import read_restore_steps
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.ceph.safeguards.steps import CRASH_KEYRING
 from nasclustergui.subsystems.ceph.setup.model import CONFIGURATION_FILE
 
 _OWN_KEYRINGS = """for kind in mgr mds radosgw; do
@@ -40,7 +41,8 @@ def backup_services() -> Iterator[BackupService]:
         title=CEPH.title,
         stage=RebuildStage.STORAGE,
         paths=("/etc/ceph", "/etc/default/ceph", "/var/lib/ceph/bootstrap-*", "/var/lib/ceph/*/*/keyring"),
-        packages=(*CEPH.packages, "ceph-common", "ceph-volume", "lvm2", "ceph-mds", "radosgw"),
+        excluded_paths=(CRASH_KEYRING,),  # The restore fetches it, together with the settings that it needs.
+        packages=(*CEPH.packages, "ceph-common", "ceph-volume", "lvm2", "ceph-mds", "radosgw", "nftables"),
         ports=(CEPH,),
         in_use_test=f"test -e {CONFIGURATION_FILE}",
         facts_script=_facts_script(),

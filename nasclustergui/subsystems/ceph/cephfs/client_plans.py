@@ -29,6 +29,8 @@ from nasclustergui.subsystems.ceph.failover_volumes import check_not_failover_ke
 from nasclustergui.subsystems.ceph.grants import key_grants
 from nasclustergui.subsystems.ceph.key_steps import delete_key_step
 from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.ceph.safeguards.plans import admitted_consequence
+from nasclustergui.subsystems.ceph.safeguards.port_filter import cluster_filter
 from nasclustergui.subsystems.ceph.steps import ceph_step
 from nasclustergui.subsystems.ceph.validation import check_new_name
 
@@ -69,6 +71,7 @@ def plan_create_key(state: CephState, name: str, location: str, cluster: str, *,
         steps=(with_preconditions(ceph_step(state, title, arguments), KeyAbsent(entity)).with_postconditions(grants),),
         consequences=(
             *_path_consequences(state, access),
+            *([admitted_consequence(port_filter)] if (port_filter := cluster_filter(state)) else ()),
             *gain_consequences(list(key_grants(state, CephFsKey(entity, (access,))))),
         ),
         undo_text=_("Delete the key."),

@@ -61,8 +61,15 @@ def plan_create_file_system(
     """Plan a file system with its pools and metadata servers, or the remaining steps of an interrupted creation."""
     _check_new_file_system(state, spec)
     pool_plans = []
-    for name in pool_names(spec.name):
-        pool_spec = PoolSpec(name, replicas=spec.replicas, pg_count=spec.pg_count, application="cephfs")
+    metadata_pool, data_pool = pool_names(spec.name)
+    for name in (metadata_pool, data_pool):
+        pool_spec = PoolSpec(
+            name,
+            replicas=spec.replicas,
+            pg_count=spec.pg_count,
+            application="cephfs",
+            is_for_metadata=name == metadata_pool,
+        )
         with suppress(AlreadyInEffect):
             pool_plans.append(plan_create_pool(state, pool_spec, cluster))
     servers = start_servers(state, hosts)

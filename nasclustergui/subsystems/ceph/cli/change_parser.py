@@ -20,6 +20,7 @@ def add_change_commands(group: CommandGroup) -> None:
     _add_snapshot_commands(group)
     _add_osd_commands(group)
     _add_flag_commands(group)
+    _add_access_commands(group)
     group.add_command(
         "enable-metrics",
         _("let the manager serve metrics for Prometheus"),
@@ -137,3 +138,11 @@ def _add_flag_commands(group: CommandGroup) -> None:
         help=_("end the mute after this time, such as 4h"),
     )
     group.add_command("unmute", _("unmute a health check"), "cli.changes:unmute_check", check, runs_plan=True)
+
+
+def _add_access_commands(group: CommandGroup) -> None:
+    add = partial(group.add_nested_command, "access", group_help=_("manage who may connect to Ceph's ports"))
+    add("list", _("list the addresses that may connect"), "safeguards.cli:list_sources")
+    for name, text in (("allow", _("let clients connect")), ("deny", _("remove clients from the list"))):
+        parser = add(name, text, f"safeguards.cli:{name}", runs_plan=True)
+        parser.add_argument("clients", nargs="+", metavar="CLIENT", help=_("an IP address or network"))

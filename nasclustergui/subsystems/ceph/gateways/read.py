@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.probes import Probe
@@ -42,8 +43,14 @@ class GatewayNodeFacts:
 
 
 def read_gateway_state(manager: CephManager, job: Job) -> CephState:
-    """Read Ceph's state with a fresh record of the S3 setup, without waiting for the other listings."""
-    return replace(manager.read(job), gateway_service=read_gateway_service(manager.client, job))
+    """Read Ceph's state with a fresh record of the S3 setup, without waiting for the other listings.
+
+    Only beside failover volumes are those needed, for the space that images claim.
+    """
+    state = manager.read(job)
+    if state.pool(FAILOVER_POOL) and not state.images_loaded:
+        state = manager.read_once(job)
+    return replace(state, gateway_service=read_gateway_service(manager.client, job))
 
 
 def read_gateway_node(node: Node, gateway: Gateway, service: GatewayService, job: Job) -> GatewayNodeFacts:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from nasclustergui.core import units
 from nasclustergui.core.check import with_preconditions
@@ -29,7 +30,8 @@ from nasclustergui.subsystems.ceph.images.validation import (
     require_trashed_image,
     split_image_spec,
 )
-from nasclustergui.subsystems.ceph.model import CephState, Pool
+from nasclustergui.subsystems.ceph.model import CephState, Pool, RbdImage
+from nasclustergui.subsystems.ceph.reservation import require_room_for_image
 from nasclustergui.subsystems.ceph.steps import rbd_step
 from nasclustergui.subsystems.ceph.validation import check_new_name, check_not_full, format_exact_size, require_pool
 
@@ -52,6 +54,7 @@ def plan_create_image(state: CephState, spec: str, size: int, cluster: str, *, d
             raise InvalidInput(text, field="data_pool")
         arguments += ["--data-pool", data_pool]
         check_not_full(pool)
+    require_room_for_image(state, RbdImage(spec.partition("/")[0], name, size=size, data_pool=data_pool))
     step = rbd_step(state, _("Create image {image}").format(image=spec), arguments).with_postconditions(
         image_has_size(spec, size)
     )
@@ -93,6 +96,7 @@ def plan_resize_image(state: CephState, spec: str, size: int, cluster: str, *, a
     title = _("Resize {image} to {size}").format(image=spec, size=units.format_size(size))
     arguments = ("resize", spec, "--size", format_exact_size(size), "--no-progress")
     if growth > 0:
+        require_room_for_image(state, replace(image, size=size))
         step = rbd_step(state, title, arguments)
         undo = _("Shrink the image before the new space is used.")
         consequences = [

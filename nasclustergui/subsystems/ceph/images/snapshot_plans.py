@@ -31,7 +31,8 @@ from nasclustergui.subsystems.ceph.images.validation import (
     split_snapshot_spec,
     still_mapped_error,
 )
-from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.ceph.model import CephState, RbdImage
+from nasclustergui.subsystems.ceph.reservation import require_room_for_image
 from nasclustergui.subsystems.ceph.steps import rbd_step
 from nasclustergui.subsystems.ceph.validation import check_new_name, check_not_full, require_pool
 
@@ -108,6 +109,7 @@ def plan_clone(state: CephState, spec: str, target: str, cluster: str) -> Plan:
         error = AlreadyInEffect if existing.parent == spec else NameTaken
         raise error(_("{name} already exists.").format(name=target), field="name")
     check_not_full(pool)
+    require_room_for_image(state, RbdImage(pool.name, name, size=snapshot.size))
     steps = []
     if not snapshot.protected:
         title = _("Protect {snapshot}").format(snapshot=spec)

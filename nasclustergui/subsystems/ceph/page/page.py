@@ -36,6 +36,7 @@ _BANNER_PROBLEMS = (
     "ceph/osd-contact/",
     "ceph/blocklist",
     "ceph/manager-modules",
+    "ceph/safeguards/",
 )
 
 

@@ -31,13 +31,17 @@ class ErasureCoding:
 
 @dataclass(frozen=True)
 class PoolSpec:
-    """A new pool. It is replicated unless it has `erasure_coding`, and autoscaled unless it has a `pg_count`."""
+    """A new pool. It is replicated unless it has `erasure_coding`, and autoscaled unless it has a `pg_count`.
+
+    Beside failover volumes it gets a quota, unless it `is_for_metadata` of CephFS, which could not even delete then.
+    """
 
     name: str
     replicas: int = 3
     erasure_coding: ErasureCoding | None = None
     pg_count: int | None = None
     application: str = "rbd"
+    is_for_metadata: bool = False
 
     @property
     def size(self) -> int:

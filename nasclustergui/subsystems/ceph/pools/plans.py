@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from typing import NamedTuple
 
 from nasclustergui.core import units
@@ -36,6 +37,7 @@ from nasclustergui.subsystems.ceph.pools.model import (
     PoolSpec,
     default_min_size,
 )
+from nasclustergui.subsystems.ceph.reservation import quota_for_new_pool, require_room_for_pool
 from nasclustergui.subsystems.ceph.steps import ceph_step
 from nasclustergui.subsystems.ceph.validation import check_new_name, check_range, require_image_list, require_pool
 
@@ -64,11 +66,12 @@ def plan_create_pool(state: CephState, spec: PoolSpec, cluster: str) -> Plan:
         _check_failure_domains(state, spec.size, FailureDomain.OSD)
         consequences = tuple(_replication_consequences(state, spec.size, default_min_size(spec.size)))
     creation_steps = () if existing else tuple(_creation_steps(state, spec))
+    quota = _PlanPart() if spec.is_for_metadata or (existing and existing.quota_bytes) else _first_quota(state, spec)
     plan = Plan(
         title=_("Create pool {pool}").format(pool=spec.name),
         cluster=cluster,
-        steps=(*creation_steps, *_application_steps(state, spec)),
-        consequences=(*_autoscaler_warning(state, spec), *consequences),
+        steps=(*creation_steps, *quota.steps, *_application_steps(state, spec)),
+        consequences=(*_autoscaler_warning(state, spec), *quota.consequences, *consequences),
         undo_text=_("Delete the pool."),
         cancel_effect_text=_("If you cancel, create the pool again to finish the remaining steps."),
         locked_resources=(f"ceph/pools/{spec.name}",),
@@ -78,6 +81,17 @@ def plan_create_pool(state: CephState, spec: PoolSpec, cluster: str) -> Plan:
         return plan
     description = _("All placement groups of {pool} are active").format(pool=spec.name)
     return plan.with_postconditions(PoolActive(spec.name).as_postcondition(description, timeout=_PEERING_TIMEOUT))
+
+
+def _first_quota(state: CephState, spec: PoolSpec) -> _PlanPart:
+    data_chunks = spec.erasure_coding.data_chunks if spec.erasure_coding else 1
+    quota = quota_for_new_pool(state, overhead=spec.size / data_chunks)
+    if not quota:
+        return _PlanPart()
+    title = _("Pool {pool} gets a quota of {size}").format(pool=spec.name, size=units.format_size(quota))
+    text = _("That is about half of the room that the failover volumes leave. Writes to the pool stop at its quota.")
+    change = _change_quota(state, spec.name, "max_bytes", old=0, new=quota, used=0)
+    return _PlanPart(change.steps, (Consequence(Severity.INFO, title, text),))
 
 
 def _check_spec(spec: PoolSpec) -> None:
@@ -219,6 +233,9 @@ def plan_change_pool(state: CephState, name: str, changes: PoolChanges, cluster:
     steps = tuple(step for part in parts for step in part.steps)
     if not steps:
         raise AlreadyInEffect(_("Pool {pool} already has these settings.").format(pool=name))
+    quota = pool.quota_bytes if changes.quota_bytes is None else changes.quota_bytes
+    changed = replace(pool, size=changes.size or pool.size, quota_bytes=quota)
+    require_room_for_pool(state, changed, field="size" if quota == pool.quota_bytes else "quota")
     consequences = dict.fromkeys(consequence for part in parts for consequence in part.consequences)
     return Plan(
         title=_("Change pool {pool}").format(pool=name),

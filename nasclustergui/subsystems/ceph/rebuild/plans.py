@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
@@ -22,6 +23,13 @@ from nasclustergui.subsystems.ceph.osds.plans import OSD_START_TIMEOUT
 from nasclustergui.subsystems.ceph.rebuild.configuration import configuration_steps, short_hostname
 from nasclustergui.subsystems.ceph.rebuild.model import CephRebuildFacts, NodeDaemons, OsdDisk, OsdDiskKind, usable_disk
 from nasclustergui.subsystems.ceph.rebuild.services import service_steps
+from nasclustergui.subsystems.ceph.safeguards.port_filter import (
+    cluster_filter,
+    daemon_addresses,
+    guarded_hosts,
+    with_nodes,
+)
+from nasclustergui.subsystems.ceph.safeguards.steps import port_filter_steps
 from nasclustergui.subsystems.ceph.setup.model import CONFIGURATION_FILE
 from nasclustergui.subsystems.ceph.setup.steps import daemon_step, monitor_is_in_quorum
 from nasclustergui.subsystems.ceph.steps import ceph_step
@@ -47,20 +55,34 @@ def ceph_rebuild_steps(facts: CephRebuildFacts, target: RebuildTarget) -> Rebuil
     services = service_steps(facts, target)
     needs_admin_key = is_admin_node or bool(control_steps or services.steps)
     file_steps = configuration_steps(facts, target, needs_admin_key=needs_admin_key)
-    steps = (*file_steps, *control_steps, *osd_steps, *services.steps)
+    steps = (*_filter_steps(facts, target), *file_steps, *control_steps, *osd_steps, *services.steps)
     servers = {osd.node for osd in facts.state.osds} | {monitor.node for monitor in facts.state.monitors}
     servers |= {daemon.node for daemon in facts.state.daemons}
     nodes = [name for name in target.survivor_names if name in servers]
     if has_daemons:
         nodes.append(target.machine.name)
+    service = replace(CEPH, has_port_filter=cluster_filter(facts.state) is not None)
     return RebuildSteps(
         stage=RebuildStage.STORAGE,
         packages=(*_daemon_packages(facts), *services.packages) if has_daemons else ("ceph-common",),
-        services=(ServiceNodes(CEPH, tuple(nodes)), *services.services),
+        services=(ServiceNodes(service, tuple(nodes)), *services.services),
         steps=steps,
         consequences=(*_consequences(facts, target), *services.consequences) if steps else (),
         left_out=(*_left_out(facts, target), *services.left_out),
     )
+
+
+def _filter_steps(facts: CephRebuildFacts, target: RebuildTarget) -> tuple[Step, ...]:
+    """Admit the machine, and guard it before its daemons start. The closing steps remove a former address."""
+    state = facts.state
+    port_filter = cluster_filter(state)
+    if port_filter is None:
+        return ()
+    machine = [host for host in state.hosts if host.node == target.machine.name]
+    addresses = (address for host in machine for address in host.safeguards.source_addresses)
+    port_filter = with_nodes(port_filter, (*target.machine.addresses, *addresses), daemon_addresses(state))
+    nodes = {host.node: host.safeguards for host in (*guarded_hosts(state.hosts), *machine)}
+    return port_filter_steps(nodes, port_filter)
 
 
 def _runs_all_daemons(facts: CephRebuildFacts, target: RebuildTarget) -> bool:

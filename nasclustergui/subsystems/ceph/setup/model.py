@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+
+from nasclustergui.subsystems.ceph.safeguards.model import NodeSafeguards
 
 CONFIGURATION_FILE = "/etc/ceph/ceph.conf"
 # The first line of a ceph.conf that the setup wrote. It never touches a cluster without this line.
@@ -20,6 +22,7 @@ class CephSetupNode:
         configuration: Its ceph.conf, or "".
         has_daemon_data: Whether it has the data directory of any daemon, also of cephadm or MicroCeph.
         running_daemons: Which of "mon" and "mgr" are active and enabled.
+        other_ports: The ports in Ceph's range on which other programs listen.
     """
 
     name: str
@@ -32,6 +35,8 @@ class CephSetupNode:
     is_clock_synchronized: bool = True
     has_admin_keyring: bool = False
     has_monitor_keyring: bool = False
+    safeguards: NodeSafeguards = field(default_factory=NodeSafeguards)
+    other_ports: tuple[int, ...] = ()
 
     @property
     def has_app_generated_config(self) -> bool:

@@ -11,6 +11,12 @@ from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node, Nodes
+from nasclustergui.subsystems.ceph.safeguards.parse import (
+    OTHER_PORTS_SCRIPT,
+    parse_other_ports,
+    parse_safeguards,
+    safeguards_script,
+)
 from nasclustergui.subsystems.ceph.setup.model import CONFIGURATION_FILE, CephSetupFacts, CephSetupNode
 
 
@@ -21,7 +27,8 @@ def read_setup_facts(nodes: Nodes, addresses: Mapping[str, str], job: Job) -> Ce
 
 
 def _read_node(node: Node, address: str, job: Job) -> CephSetupNode:
-    command = shell(load_script("ceph", "survey.sh"), CONFIGURATION_FILE, timeout=60.0)
+    script = safeguards_script() + OTHER_PORTS_SCRIPT + load_script("ceph", "survey.sh")
+    command = shell(script, CONFIGURATION_FILE, timeout=60.0)
     tags = require_tagged_lines(node.name, node.run(replace(command, include_in_recording=False), job))
     return CephSetupNode(
         name=node.name,
@@ -34,4 +41,6 @@ def _read_node(node: Node, address: str, job: Job) -> CephSetupNode:
         is_clock_synchronized="synchronized" in tags,
         has_admin_keyring="admin-keyring" in tags,
         has_monitor_keyring="monitor-keyring" in tags,
+        safeguards=parse_safeguards(tags),
+        other_ports=parse_other_ports(tags),
     )

@@ -21,6 +21,14 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.session.profile_driver import profile_step
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.ceph.manager_modules.steps import module_workaround_step
+from nasclustergui.subsystems.ceph.safeguards.plans import admitted_consequence
+from nasclustergui.subsystems.ceph.safeguards.port_filter import (
+    EMPTY_FILTER,
+    saved_filter,
+    with_nodes,
+    with_other_ports,
+)
+from nasclustergui.subsystems.ceph.safeguards.steps import crash_report_steps, port_filter_steps
 from nasclustergui.subsystems.ceph.setup.model import (
     ADMIN_KEYRING,
     CONFIGURATION_FILE,
@@ -57,11 +65,16 @@ def ceph_setup_steps(profile: Profile, facts: CephSetupFacts, selected: Sequence
     managers = (
         step for node in monitors[:MANAGER_COUNT] if "mgr" not in node.running_daemons for step in _manager_steps(node)
     )
+    crash_keys = (
+        step for node in new_nodes if not node.safeguards.has_crash_key for step in crash_report_steps(node.name)
+    )
     steps = (
+        *_filter_steps(profile, facts, nodes),
         *_configuration_steps(facts, [node for node in nodes if not node.configuration], configuration),
         *_monitor_steps(monitors),
         *in_parallel(_("Start the services"), managers),
         *in_parallel(_("Connect to Ceph"), (_connection_step(node, monitors) for node in new_nodes)),
+        *in_parallel(_("Configure Ceph"), crash_keys),
         # The profile is changed last, so that an interrupted setup can be run again.
         *(_profile_step(node.name) for node in new_nodes),
     )
@@ -126,6 +139,19 @@ def _initial_monitors(configuration: str, nodes: Sequence[CephSetupNode]) -> lis
         text = _("An earlier setup chose {nodes} as monitors. Select them to finish it.")
         raise InvalidInput(text.format(nodes=summarize_names(names)), field="nodes")
     return [by_hostname[name] for name in names]
+
+
+def _filter_steps(profile: Profile, facts: CephSetupFacts, selected: Sequence[CephSetupNode]) -> tuple[Step, ...]:
+    """Admit all nodes before a daemon starts. A running cluster gets its first filter only from `cluster upgrade`."""
+    port_filter = saved_filter(node.safeguards for node in facts.nodes)
+    if port_filter is None:
+        if profile.ceph.nodes:
+            return ()
+        port_filter = with_other_ports(EMPTY_FILTER, (port for node in facts.nodes for port in node.other_ports))
+    guarded = [node for node in facts.nodes if node in selected or node.has_app_generated_config]
+    addresses = (address for node in facts.nodes for address in node.safeguards.source_addresses)
+    port_filter = with_nodes(port_filter, addresses, ceph_addresses=(node.address for node in guarded))
+    return port_filter_steps({node.name: node.safeguards for node in guarded}, port_filter)
 
 
 def _configuration_steps(facts: CephSetupFacts, nodes: Sequence[CephSetupNode], configuration: str) -> Iterator[Step]:
@@ -224,6 +250,7 @@ def _consequences(monitors: Sequence[CephSetupNode]) -> Iterator[Consequence]:
         text = _("No time synchronization was found on {nodes}.").format(nodes=summarize_names(unsynchronized))
         yield Consequence(Severity.WARN, _("The monitors' clocks must agree within 0.05 s"), text)
     if monitors:
+        yield admitted_consequence(EMPTY_FILTER)
         names = [node.name for node in monitors]
         title = _("Monitors run on {monitors}, and managers on {managers}")
         yield Consequence(

@@ -6,11 +6,10 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
+from nasclustergui.core.failover_volumes import FAILOVER_COPIES, usable_bytes
 from nasclustergui.machines.programs.catalog import FAILOVER_AGENT
 
 PACKAGES = FAILOVER_AGENT.packages
-COPIES = 3
-_NEARFULL_RATIO = 0.85  # Ceph warns from there on.
 _GIB = 1 << 30
 
 
@@ -66,22 +65,12 @@ class PoolFacts:
     @property
     def capacity(self) -> int:
         """What all volumes together may have, in whole GiB. It still fits after Ceph has replaced a failed disk."""
-        losses = ((*self.disks[:index], *self.disks[index + 1 :]) for index in range(len(self.disks)))
-        # With one disk in each of three hosts, there is no place for a new copy, and so no need for room.
-        remainders = [disks for disks in losses if len({disk.host for disk in disks}) >= COPIES]
-        smallest = min(map(_replicated_bytes, (self.disks, *remainders)))
-        return max(0, int(smallest * _NEARFULL_RATIO) - self.other_pools_bytes // COPIES) // _GIB * _GIB
+        usable = usable_bytes([(disk.host, disk.size) for disk in self.disks])
+        return max(0, usable - self.other_pools_bytes // FAILOVER_COPIES) // _GIB * _GIB
 
     def room_for(self, name: str) -> int:
         """Return the largest size that this volume may have."""
         return max(0, self.capacity - sum(size for other, size in self.image_sizes.items() if other != name))
-
-
-def _replicated_bytes(disks: Sequence[OsdDisk]) -> int:
-    """Return how much fits with each copy on another host. A host that is too large for its turn is not filled."""
-    hosts = {disk.host for disk in disks}
-    sizes = sorted((sum(disk.size for disk in disks if disk.host == host) for host in hosts), reverse=True)
-    return min(sum(sizes[skipped:]) // (COPIES - skipped) for skipped in range(COPIES))
 
 
 def parse_holder_facts(tags: Mapping[str, Sequence[str]]) -> HolderFacts:

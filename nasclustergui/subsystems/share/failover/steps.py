@@ -13,6 +13,7 @@ from nasclustergui.core.plan import SHOW_STDIN, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.files import NO_BACKUP, replace_file_step, with_replace_file
+from nasclustergui.machines.lvm_filter import lvm_filter_step
 from nasclustergui.machines.programs.catalog import FAILOVER_AGENT, FAILOVER_EVENTS
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
@@ -56,6 +57,7 @@ def agent_installation_steps(node: str) -> Iterator[Step]:
     listing = Command(("rbd", f"--id={FAILOVER_CEPH_USER}", "ls", FAILOVER_POOL), timeout=60.0)
     key = Step(_("Install a Ceph key that reaches only the failover volumes"), node, command, driver="nodes")
     yield key.with_postconditions(command_succeeds(_("Ceph accepts the key"), listing))
+    yield lvm_filter_step(node)
     yield program_step(FAILOVER_AGENT, node)
     command = shell(load_script("failover", "enable.sh"), FAILOVER_EVENTS)
     is_enabled = command_succeeds(_("CTDB runs the event script"), Command(("test", "-x", FAILOVER_EVENTS)))

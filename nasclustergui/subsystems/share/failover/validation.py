@@ -5,10 +5,11 @@ from __future__ import annotations
 import re
 
 from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.failover_volumes import FAILOVER_COPIES
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_size, parse_size
-from nasclustergui.subsystems.share.failover.facts import COPIES, HolderFacts, PoolFacts
+from nasclustergui.subsystems.share.failover.facts import HolderFacts, PoolFacts
 
 MIN_SIZE = 1 << 30
 _MIB = 1 << 20
@@ -40,7 +41,7 @@ def validate_volume_name(name: str) -> None:
 
 
 def require_room(pool: PoolFacts, name: str, size: int) -> None:
-    if len({disk.host for disk in pool.disks}) < COPIES:
+    if len({disk.host for disk in pool.disks}) < FAILOVER_COPIES:
         hint = _("Add OSDs on the Ceph page, or with “ceph osd add”.")
         raise InvalidInput(_("A failover volume needs OSDs on three nodes."), hint=hint)
     room = pool.room_for(name)

@@ -14,10 +14,13 @@ from nasclustergui.subsystems.ceph.images.dialogs import MapImageDialog
 from nasclustergui.subsystems.ceph.model import Pool
 from nasclustergui.subsystems.ceph.osds.dialogs import AddOsdsDialog
 from nasclustergui.subsystems.ceph.pools.dialogs import EditPoolDialog
+from nasclustergui.subsystems.ceph.safeguards.dialogs import CephAccessDialog
+from nasclustergui.subsystems.ceph.safeguards.port_filter import CephAccessFacts
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from tests.plans.ceph_operations import SURVEY
 from tests.recorded.ceph_states import NODES, healthy
+from tests.recorded.ceph_troubles.safeguards import guarded
 
 PROFILE = Profile(name="office", nodes=tuple(NodeProfile(name, name) for name in NODES))
 
@@ -55,3 +58,13 @@ def test_flag_shows_its_effect():
     context = dialog_context(healthy())
     dialog = ClusterFlagsDialog(context)
     assert "All reads and writes of all clients stop" in [label.text() for label in dialog.findChildren(QLabel)]
+
+
+def test_clients_are_listed_once_they_are_read():
+    context = dialog_context(guarded())
+    dialog = CephAccessDialog(context)
+    dialog.show_facts(CephAccessFacts(guarded()))
+    assert dialog.clients.text() == "10.5.0.0/24"
+    assert not dialog.review_button.isEnabled()
+    dialog.clients.setText("10.6.0.1, 10.6.0.2")
+    assert dialog.plan.consequences[0].title.endswith(": 10.6.0.1, 10.6.0.2")

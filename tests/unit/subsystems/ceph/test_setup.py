@@ -83,7 +83,7 @@ def test_keyring_is_replaced_only_by_a_complete_key_and_is_backed_up(tmp_path):
     original = tmp_path / "original"
     keyring = tmp_path / "keyring"
     keyring.write_text("earlier")
-    script = setup_steps(NODES)[0].command.argv[:-2]
+    script = next(step for step in setup_steps(NODES) if "generate" in step.command.argv).command.argv[:-2]
     subprocess.run((*script, "generate", original), check=True)
     for length in (0, 15, 35):
         assert subprocess.run(
