@@ -48,7 +48,6 @@ from nasclustergui.session.state import ClusterState, ReadingAfterPlan
 from nasclustergui.subsystem import Manager, Subsystem
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystem.volume_options import VolumeOptions
-from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
 
 if TYPE_CHECKING:
     from nasclustergui.core.port_redirects import PortRedirect
@@ -57,6 +56,7 @@ if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
     from nasclustergui.remote.keyvalue.store import KeyValueStore
     from nasclustergui.subsystem.backup_coverage import BackupCoverage
+    from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
 
 CERTIFICATES_DRIVER = "certificates"
 NODE_LIST_DRIVER = "node-list"

@@ -33,9 +33,13 @@ def prepare(lab: Lab) -> None:
     """Add the users, and the share "office" with Windows ACLs, in which alice is an administrator."""
     add_accounts(lab)
     add_share(lab, "office", f"{WINDOWS}\nadmin users = alice")
+    install_bindings(lab, "office")
+
+
+def install_bindings(lab: Lab, windows_share: str) -> None:
     if lab.exec(1, "python3", "-c", "import samba", check=False).returncode:  # Debian 13
         run = CommandLine(lab)
-        assert "share permissions setup" in run("share permissions show office", Exit.INVALID)
+        assert "share permissions setup" in run(f"share permissions show {windows_share}", Exit.INVALID)
         PackageSource("samba-bindings", ("python3-samba",)).add_to(lab)
         run("share permissions setup --yes")
 

@@ -12,6 +12,7 @@ from tests.lab.docker_cli import CommandLine
 from tests.lab.failover_cluster import holder
 from tests.lab.services import failover_volume, shares
 from tests.lab.services.shares import SMB_PASSWORD, SMB_USER
+from tests.lab.share_permissions import install_bindings
 from tests.lab.smb_cluster import create_user
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
@@ -43,6 +44,7 @@ class Office:
 def office(cluster: Lab) -> Office:
     office = Office(cluster, CommandLine(cluster))
     create_user(cluster, "dan")
+    create_user(cluster, "erin")
     for volume in VOLUMES:
         office.run(f"share create homes-{volume} {volume} --purpose=homes --user-limit=20MB --yes")
         office.run(f"share create team-{volume} {volume} --recycle-bin --yes")
@@ -78,13 +80,13 @@ def test_namesake_starts_with_nothing(office: Office) -> None:
 
 def test_import_gives_the_files_back_only_to_the_same_person(office: Office) -> None:
     people = office.lab.paths.root / "people.csv"
-    people.write_text(f"User,Password\ndan,{SMB_PASSWORD}\nerin,{SMB_PASSWORD}\n")
+    people.write_text(f"User,Password\ndan,{SMB_PASSWORD}\nfred,{SMB_PASSWORD}\n")
     for option, keeps_files in (("--same-person", True), ("", False)):
         office.run("share user delete dan --yes")
         office.run(f"share user import {people} {option} --yes")
         for volume in VOLUMES:
             assert ("first" in office.client("dan", f"homes-{volume}", "ls")) is keeps_files
-    assert office.on_holder("getent group dan erin | cut -d: -f4") == ""
+    assert office.on_holder("getent group dan fred | cut -d: -f4") == ""
 
 
 @pytest.mark.parametrize("volume", VOLUMES)
@@ -108,6 +110,7 @@ def test_closed_folder_stays_closed_and_loses_what_is_taken_away(office: Office,
 
 def test_folder_without_inheritance_keeps_its_windows_acl(office: Office) -> None:
     office.run(f"share create windows {failover_volume.VOLUME} --purpose=windows --admin {SMB_USER} --yes")
+    install_bindings(office.lab, "windows")
     change = "share permissions set windows"
     options = "--recursive --confirm windows --yes --no-snapshot"
     office.run(f"{change} --allow dan=modify --yes")

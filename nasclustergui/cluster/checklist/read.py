@@ -21,7 +21,7 @@ from nasclustergui.local.audit_reader import AuditChangeReader, AuditedChange, r
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.backup.recovery_sheet import is_sheet_saved
+from nasclustergui.subsystems.backup.read import is_sheet_saved
 from nasclustergui.subsystems.backup.subsystem import BACKUP
 from nasclustergui.subsystems.monitoring.model import ALERTMANAGER_CONFIG_FILE
 from nasclustergui.subsystems.share.subsystem import SHARE

@@ -23,8 +23,7 @@ from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.backup.commands import READ_TIMEOUT, read_command
 from nasclustergui.subsystems.backup.exclusions import ExclusionSample, read_exclusion_sample
 from nasclustergui.subsystems.backup.model import BackupNode, BackupState, RepositorySummary
-from nasclustergui.subsystems.backup.read import parse_node, read_repository, run_explained
-from nasclustergui.subsystems.backup.recovery_sheet import is_sheet_saved
+from nasclustergui.subsystems.backup.read import is_sheet_saved, parse_node, read_repository, run_explained
 
 if TYPE_CHECKING:
     from nasclustergui.subsystem.backup_coverage import BackupCoverage

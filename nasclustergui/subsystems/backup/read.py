@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
+from hashlib import sha256
+from pathlib import Path
 from typing import Any
 
 from nasclustergui.core.codec import from_json_data
@@ -17,6 +20,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.text import printable
+from nasclustergui.local.paths import cluster_records_dir
 from nasclustergui.machines.config_copy import read_config_files
 from nasclustergui.machines.programs.catalog import BACKUP_RUNNER
 from nasclustergui.machines.programs.model import ProgramStatus, needs_installation
@@ -48,6 +52,7 @@ from nasclustergui.subsystems.backup.model import (
     StoredBackup,
     TargetDisk,
 )
+from nasclustergui.subsystems.backup.targets import target_address, target_user
 from nasclustergui.subsystems.backup.validation import JOB_NAME, require_ready_node
 
 _PARSE_ERRORS = (ValueError, TypeError, LookupError, AttributeError, RecursionError)
@@ -227,3 +232,13 @@ def _with_descendants(device: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
     yield device
     for child in device.get("children", ()):
         yield from _with_descendants(child)
+
+
+def is_sheet_saved(cluster: str, job: BackupJob) -> bool:
+    """Return whether this workstation has saved a sheet for the job's present target."""
+    return os.path.exists(sheet_record(cluster, job))
+
+
+def sheet_record(cluster: str, job: BackupJob) -> Path:
+    identity = json.dumps([job.name, job.created, target_address(job.target), target_user(job.target)])
+    return cluster_records_dir(cluster) / f"recovery-sheet-{sha256(identity.encode()).hexdigest()[:16]}"

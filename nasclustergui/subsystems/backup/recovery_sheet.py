@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-import json
-import os
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
-from hashlib import sha256
 from pathlib import Path
 from shlex import join, quote
 from urllib import parse
@@ -18,11 +15,10 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.text import printable
 from nasclustergui.local.files import save_text
-from nasclustergui.local.paths import cluster_records_dir
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.backup.commands import CredentialFile, JobCredentials
 from nasclustergui.subsystems.backup.model import BackupJob, BackupTarget, JobStatus, TargetKind
-from nasclustergui.subsystems.backup.read import read_credentials
+from nasclustergui.subsystems.backup.read import read_credentials, sheet_record
 from nasclustergui.subsystems.backup.targets import target_address, target_user
 from nasclustergui.subsystems.backup.validation import credential_files, require_ready_node
 
@@ -45,17 +41,7 @@ def save_recovery_sheet(nodes: Nodes, profile: Profile, status: JobStatus, file:
         raise NasError(_("No node has the job's credentials."), hint=_("Edit the job, and enter them again."))
     save_text(file, recovery_sheet(profile.name, status.job, credentials).encode("utf-8", "surrogateescape"))
     with suppress(NasError):  # The sheet is saved, and is merely asked for again.
-        save_text(_sheet_record(profile.name, status.job), "")
-
-
-def is_sheet_saved(cluster: str, job: BackupJob) -> bool:
-    """Return whether this workstation has saved a sheet for the job's present target."""
-    return os.path.exists(_sheet_record(cluster, job))
-
-
-def _sheet_record(cluster: str, job: BackupJob) -> Path:
-    identity = json.dumps([job.name, job.created, target_address(job.target), target_user(job.target)])
-    return cluster_records_dir(cluster) / f"recovery-sheet-{sha256(identity.encode()).hexdigest()[:16]}"
+        save_text(sheet_record(profile.name, status.job), "")
 
 
 def saved_sheet_text(file: Path) -> str:

@@ -23,7 +23,6 @@ from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Manager
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystem.volume_options import VolumeOptions
-from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
 from nasclustergui.subsystems.gluster import assemble, commands
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.cli_errors import read_cli_errors
@@ -48,6 +47,7 @@ from nasclustergui.subsystems.gluster.thin_arbiter import ThinArbiterCache
 from nasclustergui.subsystems.gluster.traffic import TrafficMonitor
 
 if TYPE_CHECKING:
+    from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
     from nasclustergui.subsystems.gluster.performance.model import BrickProfile
 
 

@@ -19,6 +19,7 @@ from nasclustergui.local.audit import AuditEntry, AuditKind, AuditLog
 from nasclustergui.local.audit_reader import AuditChangeReader
 from nasclustergui.subsystems.backup import recovery_sheet
 from nasclustergui.subsystems.backup.model import BackupSource
+from nasclustergui.subsystems.backup.read import is_sheet_saved
 from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_replace_receivers, send_test_steps
 from nasclustergui.subsystems.monitoring.model import Receivers
 from tests.recorded.states import having
@@ -117,10 +118,10 @@ def test_a_test_mail_counts_until_it_fails_or_the_receivers_change(tmp_path):
 
 def test_a_sheet_counts_for_the_target_that_it_names(tmp_path, monkeypatch):
     monkeypatch.setattr(recovery_sheet, "read_credentials", lambda *_arguments: backup_jobs.credentials())
-    assert not recovery_sheet.is_sheet_saved("office", JOB)
+    assert not is_sheet_saved("office", JOB)
     recovery_sheet.save_recovery_sheet({}, office().profile, backups().jobs[0], tmp_path / "sheet.txt", READING)
-    assert recovery_sheet.is_sheet_saved("office", JOB)
-    assert not recovery_sheet.is_sheet_saved("office", replace(JOB, target=replace(JOB.target, url="https://other/")))
+    assert is_sheet_saved("office", JOB)
+    assert not is_sheet_saved("office", replace(JOB, target=replace(JOB.target, url="https://other/")))
 
 
 @needs_linux("GNU find")

@@ -8,11 +8,13 @@ from typing import Any
 
 from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.errors import Cancelled, NasError, NodeError, OutcomeUnknown
-from nasclustergui.core.i18n import _, join_sentences, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
 from nasclustergui.remote.node import Node, run_checked
 from nasclustergui.subsystems.share.permissions.commands import stop_command
+
+_MAX_SUMMARIZED = 10
 
 
 def run_propagation(node: Node, command: Command, job: Job) -> Result:
@@ -27,7 +29,7 @@ def run_propagation(node: Node, command: Command, job: Job) -> Result:
         raise OutcomeUnknown(str(error), hint=hint.format(node=node.name)) from error
     finally:
         job.seconds_left_range = None
-        counts = {**progress.counts, "narrower": progress.narrower_count}
+        counts = {**progress.counts, "narrower": progress.narrower_count, "narrower_paths": progress.narrower_paths}
         job.set_result_summary(progress.summary(), {**counts, "is_complete": progress.is_complete})
     return check_result(node.name, command, result)
 
@@ -41,6 +43,10 @@ def _stop(node: Node, command: Command, job: Job) -> None:
         )
 
 
+def _not_opened_text(paths: str) -> str:
+    return _("Not opened: {path}").format(path=printable(paths))
+
+
 class _PropagationProgress:
     """Passes the script's reports on to the job; see `StreamHandler`."""
 
@@ -50,6 +56,7 @@ class _PropagationProgress:
         self._partial_line = b""
         self.counts = {"changed": 0, "unchanged": 0, "skipped": 0, "failed": 0}
         self.narrower_count = 0
+        self.narrower_paths: list[str] = []  # The script limits their number.
         self.is_complete = False
 
     def summary(self) -> str:
@@ -60,7 +67,8 @@ class _PropagationProgress:
                 "{n} files and folders have narrower permissions of their own, and were not opened.",
                 self.narrower_count,
             )
-            return join_sentences(self.text(), text.format(n=self.narrower_count))
+            paths = _not_opened_text(summarize_names(self.narrower_paths, _MAX_SUMMARIZED))
+            return f"{join_sentences(self.text(), text.format(n=self.narrower_count))}\n{paths}"
         if self.is_complete:
             return self.text()
         return join_sentences(self.text(), _("It did not finish, and more may have been changed than were counted."))
@@ -88,7 +96,8 @@ class _PropagationProgress:
             case {"narrower_count": int(count)}:
                 self.narrower_count = count
             case {"narrower": str(path)}:
-                self._write(_("Not opened: {path}").format(path=path))
+                self.narrower_paths.append(path)
+                self._write(_not_opened_text(path))
             case {"failed": str(message)}:
                 self._write(message)
 

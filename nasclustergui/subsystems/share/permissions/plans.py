@@ -30,7 +30,7 @@ from nasclustergui.subsystems.share.permissions.model import (
     KeptPermissions,
     Permissions,
 )
-from nasclustergui.subsystems.share.permissions.precaution import plan_precaution
+from nasclustergui.subsystems.share.permissions.precaution import Precaution, plan_precaution
 from nasclustergui.subsystems.share.permissions.storage import share_storage, storage_nodes
 from nasclustergui.subsystems.share.permissions.texts import acl_text
 from nasclustergui.subsystems.share.smb.affected import endpoints_sharing_files
@@ -64,7 +64,7 @@ def plan_set_permissions(
     if not acl.entries:
         raise InvalidInput(_("The ACL needs at least one entry."))
     steps = [] if acl == folder.acl else [_set_step(node.name, storage, folder, acl)]
-    precaution = Plan("", cluster, steps=())
+    precaution = Precaution()
     if recursive:
         _require_inheritable(share, folder, acl)
         kept = () if opens_narrower else (KeptPermissions(folder.acl, removed),)

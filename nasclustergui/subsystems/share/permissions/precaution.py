@@ -2,17 +2,25 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.plan import Consequence, Plan
+from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.subvolumes.plans import plan_create_snapshot
 
 SNAPSHOT_LABEL = "before-permissions"
+
+
+class Precaution(NamedTuple):
+    steps: tuple[Step, ...] = ()
+    consequences: tuple[Consequence, ...] = ()
+    locked_resources: tuple[str, ...] = ()
 
 
 def read_volume_snapshots(cluster: Cluster, share: SmbShare, job: Job) -> VolumeSnapshots | None:
@@ -25,14 +33,19 @@ def read_volume_snapshots(cluster: Cluster, share: SmbShare, job: Job) -> Volume
         return None
 
 
-def plan_precaution(state: ShareState, share: SmbShare, snapshots: VolumeSnapshots | None, cluster: str) -> Plan:
-    """If the volume cannot take a snapshot now, return a plan without steps that says why."""
-    reason = _("The snapshots on {volume} cannot be read").format(volume=share.volume) + "."
+def plan_precaution(state: ShareState, share: SmbShare, snapshots: VolumeSnapshots | None, cluster: str) -> Precaution:
+    """If the volume cannot take a snapshot now, there are no steps, and a consequence says why."""
     try:
         if share.is_on_failover_volume:
-            return plan_create_snapshot(state, share.name, SNAPSHOT_LABEL, cluster)
-        if snapshots:
-            return snapshots.precaution_plan(SNAPSHOT_LABEL)
+            plan = plan_create_snapshot(state, share.name, SNAPSHOT_LABEL, cluster)
+        elif snapshots:
+            plan = snapshots.precaution_plan(SNAPSHOT_LABEL)
+        else:
+            return _without_snapshot(_("The snapshots on {volume} cannot be read").format(volume=share.volume) + ".")
     except InvalidInput as error:
-        reason = str(error)
-    return Plan("", cluster, steps=(), consequences=(Consequence(Severity.WARN, _("No snapshot is taken"), reason),))
+        return _without_snapshot(str(error))
+    return Precaution(plan.steps, plan.consequences, plan.locked_resources)
+
+
+def _without_snapshot(reason: str) -> Precaution:
+    return Precaution(consequences=(Consequence(Severity.WARN, _("No snapshot is taken"), reason),))

@@ -29,8 +29,8 @@ def _accounts_field(title: str, accounts: Iterable[ClusterAccount]) -> Suggestio
 
 def same_person_box() -> QCheckBox:
     """Return the hidden option, for a dialog to show once a new user has a namesake."""
-    box = QCheckBox(_("Same person"))
-    box.setToolTip(_("Keep the ID, files and rights of the earlier user of this name."))
+    box = QCheckBox(_("Same person as the earlier user of this name"))
+    box.setToolTip(_("The user keeps the ID, files and rights."))
     box.hide()
     return box
 
