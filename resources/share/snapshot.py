@@ -239,6 +239,7 @@ def change_collector():
     return {
         "is_enabled": is_enabled,
         "is_overdue": min(time.time() - last_run, time.monotonic()) > 3600,
+        "lacks_copies": is_enabled and not os.path.exists("/usr/local/lib/nascluster-changes/change_copies.py"),
         "is_bypassed": smbd_lacks_file(f"{CHANGE_LOG}/samba.log"),
         "can_be_configured": any(re.match(reads_registry, line, re.IGNORECASE) for line in lines),
     }

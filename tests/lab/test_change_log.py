@@ -162,13 +162,15 @@ def test_each_change_is_logged_once_across_a_failover(office: Lab, kind: Any, fi
     share.change(f"{PUT} one; {PUT} two; rename one first")
     share.set_acl("first")
     share.change("deltree big", "bob")
+    office.exec(lost, "systemctl", "start", "nascluster-changes.service")
     office.poweroff(lost)
     assert wait_until(lambda: "blocks available" in share.smb("ls", seconds=10), 240, pause=2)
     share.set_acl("two")
     share.change("rename two second; del first", "bob")
     after = [("bob", "deleted", "first"), ("bob", "renamed", "two"), ("alice", "permissions", "two")]
-    partial = share.read(status=Exit.FAILED)
-    assert (list(partial["errors"]), len(partial["changes"])) == ([f"node{lost}"], len(after))
+    assert list(share.read(status=Exit.FAILED)["errors"]) == [f"node{lost}"]
+    # The lost node has held back its last ACL and what followed it, unless that was some seconds old.
+    assert wait_until(lambda: len(share.read(status=Exit.FAILED)["changes"]) > len(after), 180, pause=5)
     office.poweron(lost)
     wait_until_recovered(office)
     before = [("bob", "deleted", "big"), ("alice", "permissions", "first"), ("alice", "renamed", "one")]

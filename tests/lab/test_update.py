@@ -27,6 +27,7 @@ CORRECTIONS = {
     "strict rename": "net conf getparm team 'strict rename' | grep -ix yes",
     "programs": "net conf getparm team 'acl allow execute always' | grep -ix yes",
     "change log": "net conf getparm team full_audit:syslog && systemctl is-active nascluster-changes.timer",
+    "copies of the change log": "test -e /usr/local/lib/nascluster-changes/change_copies.py",
     "export's owner": f"setpriv --reuid 4711 --regid 4711 --clear-groups touch {MOUNT_POINT}/builds/file",
     "CTDB's socket": "grep -x RuntimeDirectory=ctdb /etc/systemd/system/ctdb.service.d/nascluster.conf",
     "brick guard": "systemctl is-active nascluster-brick-guard",

@@ -43,5 +43,7 @@ def answering_nodes(**answers: list[dict[str, Any]] | NasError) -> Any:
         if isinstance(answer, NasError):
             node.run.side_effect = answer
         else:
-            node.run.return_value = Result(0, json.dumps({"changes": answer, "has_more": False, "begins_at": 0}))
+            changes = [{"origin": name} | change for change in answer]
+            data = {"changes": changes, "has_more": False, "begins_at": 0, "origin": name}
+            node.run.return_value = Result(0, json.dumps(data))
     return nodes

@@ -317,6 +317,9 @@ TROUBLES = {
     "Changes that are made through node2 are not logged": with_nodes(
         LOGGED, "node2", change_collector=ChangeCollector(is_enabled=True, is_bypassed=True)
     ),
+    "The change log on node2 would be lost with that node": with_nodes(
+        LOGGED, "node2", change_collector=ChangeCollector(is_enabled=True, lacks_copies=True)
+    ),
     "The change log on node2 is not maintained": with_nodes(LOGGED, "node2", change_collector=ChangeCollector()),
     "node2 cannot log who deletes files in these shares: sales": with_nodes(
         replace(OFFICE, shares=(LOGGED_IN_JOURNAL,)), "node2", journal_filter="Storage=none"

@@ -192,7 +192,7 @@ ANNOUNCEMENTS = NodeProgram(
 CHANGE_COLLECTOR = NodeProgram(
     name="changes",
     title=N_("Change log of the shares"),
-    version=1,
+    version=2,
     own_files=lambda: {
         **_copies(_CHANGES, "share/changes", "*.py"),
         **_copies(_CHANGES, "share", "temporary_names.txt"),
@@ -306,7 +306,7 @@ FILE_IMPORT = NodeProgram(
 BACKUP_RUNNER = NodeProgram(
     name="backup",
     title=N_("Backup runner"),
-    version=8,
+    version=9,
     own_files=lambda: {
         **_copies(UNITS_DIR, "backup", "*.service", "nascluster-backup-refresh.timer"),
         **_copies(_BACKUP, "backup", "nascluster_backup/*.py"),

@@ -7,8 +7,10 @@ from __future__ import annotations
 
 import os
 import shutil
+import sqlite3
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
+from pathlib import Path
 
 from nascluster_node import failover, glusterd
 from nascluster_node.files import replace_file, write_json
@@ -34,6 +36,8 @@ _PATHS = (
     str(failover.DEFINITIONS),
     str(glusterd.STORE),
 )
+_UNITS = Path("/etc/systemd/system")
+_CHANGE_LOG = Path("/var/log/samba/nascluster-changes/changes.db")
 _GLUSTER_LISTINGS = {"volumes.txt": ("gluster", "--mode=script", "volume", "info")}
 _LISTINGS = {
     "shares.txt": ("net", "conf", "list"),
@@ -73,6 +77,10 @@ def collect_configuration(job: Job, warn: Callable[[BackupError], None]) -> list
         _save_listings(_ALLOCATION_LISTINGS, warn=lambda _error: None)
     with _optional_part("quota", warn):
         write_json(DIRECTORY / "quotas.json", list(read_quotas(job)), mode=system.FILE_MODE)
+    with _optional_part("systemd", warn):
+        write_json(DIRECTORY / "snapshot-schedules.json", list(_snapshot_schedules()), mode=system.FILE_MODE)
+    with _optional_part(_CHANGE_LOG.name, warn):
+        _save_change_log()
     with _optional_part("etcd", warn):
         save_etcd_snapshot(DIRECTORY / "etcd.db")
     return [path.stat().st_size for path in DIRECTORY.rglob("*") if not path.is_symlink() and path.is_file()]
@@ -84,6 +92,26 @@ def _save_listings(listings: Mapping[str, Sequence[str]], warn: Callable[[Backup
             with _optional_part(argv[0], warn):
                 listing = system.run_program(*argv, timeout=60, prints_secrets=True)
                 replace_file(DIRECTORY / name, listing, mode=system.FILE_MODE)
+
+
+def _snapshot_schedules() -> Iterator[str]:
+    """Yield the two units of each enabled schedule of GlusterFS. Those of failover volumes are in shares.txt."""
+    for link in sorted(_UNITS.glob("timers.target.wants/nasclustergui-snapshot-*.timer")):
+        units = (_UNITS / f"{link.stem}{suffix}" for suffix in (".service", ".timer"))
+        yield "".join(unit.read_text() for unit in units if unit.exists())
+
+
+def _save_change_log() -> None:
+    """Each SMB node has the entries of all."""
+    if not _CHANGE_LOG.exists():
+        return
+    target = DIRECTORY / _CHANGE_LOG.name
+    try:
+        with closing(sqlite3.connect(_CHANGE_LOG, timeout=120)) as source, closing(sqlite3.connect(target)) as copy:
+            source.backup(copy)
+    except sqlite3.Error as error:
+        target.unlink(missing_ok=True)
+        raise OSError(str(error)) from error
 
 
 def count_staged_directories() -> int:

@@ -8,7 +8,7 @@ from fnmatch import translate
 from pathlib import Path
 from typing import Any
 
-from change_store import ChangeStore
+from change_store import OPEN_DELETION_PREFIX, ChangeStore
 from samba_log import Record
 
 KINDS = {"unlinkat": "deleted", "renameat": "renamed", "fset_nt_acl": "permissions"}
@@ -20,6 +20,20 @@ _EXCEL_COPY = re.compile(r"(.*/)?[0-9A-F]{8}")
 
 def _any_of(patterns: Iterable[str]) -> re.Pattern[str]:
     return re.compile("|".join(map(translate, patterns)), re.IGNORECASE)
+
+
+def _is_open_deletion(path: str) -> bool:
+    return path.rpartition("/")[2].startswith(OPEN_DELETION_PREFIX)
+
+
+def undecided_numbers(sessions: dict[str, Any], now: float) -> list[int]:
+    """Return the changes that the next operations may still take back."""
+    changes = (
+        change
+        for session in sessions.values()
+        for change in (session.get("acl"), session.get("set_aside"), *session.get("copy_acls", ()))
+    )
+    return [change["id"] for change in changes if change and 0 <= now - change["time"] <= SAVE_SECONDS]
 
 
 class ChangeFilter:
@@ -48,20 +62,31 @@ class ChangeFilter:
                 self._store.remove(acl["id"])
             session["opened"] = record.path
         elif record.operation in KINDS and not (self._ends_save(session, record) or self._is_temporary(record.path)):
-            change = {"id": self._store.add(record, KINDS[record.operation]), "path": record.path, "time": record.time}
+            if record.operation == "unlinkat" and _is_open_deletion(record.path):
+                return  # It was logged when it lost its name.
+            kind = "deleted" if _is_open_deletion(record.new_path) else KINDS[record.operation]
+            change = {"id": self._store.add(record, kind), "path": record.path, "time": record.time}
             if record.operation == "fset_nt_acl" and opened != record.path:
                 session["acl"] = change
+            if record.operation == "fset_nt_acl" and _EXCEL_COPY.fullmatch(record.path):
+                earlier = [other for other in session.get("copy_acls", ()) if other["path"] == record.path]
+                session["copy_acls"] = [*earlier, change]
             elif record.new_path and self._is_temporary(record.new_path):
                 session["set_aside"] = change
 
     def _ends_save(self, session: dict[str, Any], record: Record) -> bool:
-        """Office saves a document by giving it a temporary name, and a new copy its name. Neither is a change."""
+        """Office saves a document by giving it a temporary name, and a new copy its name. Neither is a change.
+
+        Nor is the ACL that Excel has given to that copy.
+        """
         old = session.get("set_aside")
         if not old or record.new_path != old["path"] or record.time - old["time"] > SAVE_SECONDS:
             return False
         if not (self._is_temporary(record.path) or _EXCEL_COPY.fullmatch(record.path)):
             return False
-        self._store.remove(session.pop("set_aside")["id"])
+        copy_acls = (change for change in session.pop("copy_acls", ()) if change["path"] == record.path)
+        for change in (session.pop("set_aside"), *copy_acls):
+            self._store.remove(change["id"])
         return True
 
     def _is_temporary(self, path: str) -> bool:

@@ -1,9 +1,14 @@
-"""The changes that were made through this node, in an SQLite database."""
+"""The changes that were made through this node, and copies of the other nodes', in an SQLite database.
+
+Each database is an origin with a random name, and numbers its own changes. A rebuilt node is a new origin.
+"""
 
 from __future__ import annotations
 
 import json
+import os
 import re
+import socket
 import sqlite3
 import unicodedata
 from collections.abc import Iterable, Iterator
@@ -15,6 +20,8 @@ from samba_log import Record
 
 RETENTION_SECONDS = 90 * 86400
 MAX_BYTES = 256 * 10**6
+BATCH_CHANGES = 20_000
+OPEN_DELETION_PREFIX = ".smbdelete"  # macOS gives such a name to a file that is deleted while it is open.
 FOLDER_PAUSE_SECONDS = 60  # After a longer pause, deletions no longer belong to that of their folder.
 _SCHEMA = """
 CREATE TABLE IF NOT EXISTS change (
@@ -23,10 +30,20 @@ CREATE TABLE IF NOT EXISTS change (
 CREATE INDEX IF NOT EXISTS change_by_time ON change (share, time);
 CREATE TABLE IF NOT EXISTS note (name PRIMARY KEY, value);
 """
-_SEARCH = """SELECT id, time, user, client, kind, path, new_path FROM change
+_ORIGIN_SCHEMA = (
+    "ALTER TABLE change ADD COLUMN origin",
+    "ALTER TABLE change ADD COLUMN number",
+    "CREATE INDEX change_by_origin ON change (origin, number)",
+    "CREATE INDEX change_by_age ON change (time)",
+)
+_FIELDS = "number, share, time, user, client, kind, path, new_path"
+_INSERT = f"INSERT INTO change (origin, {_FIELDS}) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)"
+_NAME_FIELDS = (1, 3, 6, 7)  # Their positions in _FIELDS
+_SEARCH = """SELECT number, time, user, client, kind, path, new_path, origin FROM change
 WHERE share = ? AND time BETWEEN ? AND ? AND ? IN ('', kind) ORDER BY time DESC, id DESC"""
 
 Change = dict[str, Any]
+Batch = dict[str, Any]  # All "rows" of an "origin" with numbers "after" one and "until" another, and its "host"
 
 
 def _encode(text: str) -> bytes:
@@ -47,11 +64,33 @@ def _searchable(text: str) -> str:
 
 
 class ChangeStore:
-    """Names are stored as bytes, since they need not be UTF-8."""
+    """Names are stored as bytes, since they need not be UTF-8.
+
+    Attributes:
+        latest: By origin, the number up to which its changes have been stored. It is current within a transaction.
+    """
 
     def __init__(self, path: Path) -> None:
         self._database = sqlite3.connect(path, timeout=120, isolation_level=None)
         self._database.executescript(_SCHEMA)
+        self.latest: dict[str, int] = {}
+        self._hosts: dict[str, str] = {}
+        with self.transaction():
+            self.origin: str = self.note("origin", "") or self._become_origin()
+            self._hosts[self.origin] = socket.gethostname().partition(".")[0]
+
+    def _become_origin(self) -> str:
+        """Convert a database that is new, or from before the nodes had copies."""
+        origin = os.urandom(6).hex()
+        for statement in _ORIGIN_SCHEMA:
+            self._database.execute(statement)
+        is_hidden = f"'/' || CAST({{}} AS TEXT) GLOB '*/{OPEN_DELETION_PREFIX}*'"
+        self._database.execute(f"DELETE FROM change WHERE kind = 'deleted' AND {is_hidden.format('path')}")
+        self._database.execute(f"UPDATE change SET kind = 'deleted' WHERE {is_hidden.format('new_path')}")
+        self._database.execute("UPDATE change SET origin = ?, number = id", (origin,))
+        (self.latest[origin],) = self._database.execute("SELECT coalesce(max(seq), 0) FROM sqlite_sequence").fetchone()
+        self.set_note("origin", origin)
+        return origin
 
     def close(self) -> None:
         self._database.close()
@@ -60,7 +99,11 @@ class ChangeStore:
     def transaction(self) -> Iterator[None]:
         self._database.execute("BEGIN IMMEDIATE")
         with self._database:
+            self.latest = self.note("latest", {})
+            self._hosts = self.note("hosts", {})
             yield
+            self.set_note("latest", self.latest)
+            self.set_note("hosts", self._hosts)
 
     def note(self, name: str, default: Any) -> Any:
         row = self._database.execute("SELECT value FROM note WHERE name = ?", (name,)).fetchone()
@@ -70,23 +113,53 @@ class ChangeStore:
         if value != self.note(name, None):
             self._database.execute("REPLACE INTO note VALUES (?, ?)", (name, json.dumps(value)))
 
-    def add(self, record: Record, kind: str) -> int | None:
+    def add(self, record: Record, kind: str) -> int:
+        """Return the number of the change."""
+        number = self.latest[self.origin] = self.latest[self.origin] + 1
         names = (_share_key(record.share), record.time, _encode(record.user), record.client)
         paths = (_encode(record.path), _encode(record.new_path))
-        statement = "INSERT INTO change VALUES (NULL, ?, ?, ?, ?, ?, ?, ?)"
-        return self._database.execute(statement, (*names, kind, *paths)).lastrowid
+        self._database.execute(_INSERT, (self.origin, number, *names, kind, *paths))
+        return number
 
-    def remove(self, change_id: int) -> None:
-        self._database.execute("DELETE FROM change WHERE id = ?", (change_id,))
+    def remove(self, number: int) -> None:
+        self._database.execute("DELETE FROM change WHERE origin = ? AND number = ?", (self.origin, number))
+
+    def batch(self, origin: str, after: int, until: int) -> Batch:
+        """Return the first changes of a range."""
+        query = f"SELECT {_FIELDS} FROM change WHERE origin = ? AND number > ? AND number <= ? ORDER BY number LIMIT ?"
+        found = self._database.execute(query, (origin, after, until, BATCH_CHANGES)).fetchall()
+        rows = [[_decode(value) if isinstance(value, bytes) else value for value in row] for row in found]
+        until = found[-1][0] if len(rows) == BATCH_CHANGES else until
+        return {"origin": origin, "host": self._hosts[origin], "after": after, "until": until, "rows": rows}
+
+    def add_batch(self, batch: Batch) -> None:
+        """Store what is new in it, unless that would leave a gap."""
+        origin = batch["origin"]
+        latest = self.latest.get(origin, 0)
+        if not batch["after"] <= latest < batch["until"]:
+            return
+        for row in (row for row in batch["rows"] if row[0] > latest):
+            values = (_encode(value) if index in _NAME_FIELDS else value for index, value in enumerate(row))
+            self._database.execute(_INSERT, (origin, *values))
+        self.latest[origin] = batch["until"]
+        self._hosts[origin] = batch["host"]
+
+    def extend_beginning(self, begins_at: int) -> None:
+        """Note that the log has entries from this time on, unless the size limit has removed them."""
+        self.set_note("begins_at", min(begins_at, self.note("begins_at", begins_at)))
+
+    @property
+    def begins_at(self) -> int:
+        return int(self.note("cut_at", 0) or self.note("begins_at", 0))
 
     def expire(self, now: float) -> None:
         """Delete what is too old, and then the oldest tenth for as long as the rest is too large."""
         self._database.execute("DELETE FROM change WHERE time < ?", (now - RETENTION_SECONDS,))
         while self._used_bytes() > MAX_BYTES:
-            tenth = "SELECT id, time FROM change ORDER BY id LIMIT 1 OFFSET (SELECT count(*) / 10 FROM change)"
+            tenth = "SELECT id, time FROM change ORDER BY time, id LIMIT 1 OFFSET (SELECT count(*) / 10 FROM change)"
             last_id, last_time = self._database.execute(tenth).fetchone()
-            self._database.execute("DELETE FROM change WHERE id <= ?", (last_id,))
-            self.set_note("begins_at", last_time)
+            self._database.execute("DELETE FROM change WHERE (time, id) <= (?, ?)", (last_time, last_id))
+            self.set_note("cut_at", last_time)
 
     def _used_bytes(self) -> int:
         pages, free_pages, page_size = (
@@ -109,6 +182,8 @@ class ChangeStore:
                 "path": _decode(row[5]),
                 "new_path": _decode(row[6]),
                 "item_count": 0,
+                "origin": row[7],
+                "node": self._hosts[row[7]],
             }
             if user and user not in _searchable(change["user"]):
                 continue
@@ -122,7 +197,7 @@ def fold_folders(changes: Iterable[Change], limit: int) -> tuple[list[Change], b
     A client deletes a folder after its contents, so it comes first here.
     """
     shown: list[Change] = []
-    deleted: dict[tuple[str, str], Change] = {}
+    deleted: dict[tuple[str, str, str], Change] = {}
     has_more = False
     oldest = float("inf")
     for change in changes:
@@ -137,14 +212,14 @@ def fold_folders(changes: Iterable[Change], limit: int) -> tuple[list[Change], b
             shown.append(change)
             oldest = change["at"]
             if change["kind"] == "deleted":
-                deleted[change["user"], change["path"]] = change
+                deleted[change["origin"], change["user"], change["path"]] = change
     return shown, has_more
 
 
-def _deleted_with(change: Change, deleted: dict[tuple[str, str], Change]) -> Change | None:
+def _deleted_with(change: Change, deleted: dict[tuple[str, str, str], Change]) -> Change | None:
     path = change["path"] if change["kind"] == "deleted" else ""
     while path := path.rpartition("/")[0]:
-        folder = deleted.get((change["user"], path))
+        folder = deleted.get((change["origin"], change["user"], path))
         if folder and folder["started_at"] - change["at"] <= FOLDER_PAUSE_SECONDS:
             return folder
     return None

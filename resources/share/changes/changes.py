@@ -1,10 +1,11 @@
-# nascluster-changes 1
-"""Keep and search the log of who has changed the files of SMB shares through this node. Written by NAS Cluster GUI.
+# nascluster-changes 2
+"""Keep and search the log of who has changed the files of SMB shares. Written by NAS Cluster GUI.
 
-Usage: changes.py collect | connect | search JSON
+Usage: changes.py collect | connect | search JSON | merge DATABASE
 
 smbd appends to samba.log. `collect` moves what is new into changes.db, and frees its space by punching a hole:
-a rotation would lose the lines of each smbd that still has the old file open.
+a rotation would lose the lines of each smbd that still has the old file open. It then exchanges changes with the
+other nodes.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).parent))
 
+from change_copies import exchange_changes, merge_changes
 from change_filter import ChangeFilter
 from change_store import ChangeStore, fold_folders
 from nascluster_node.commands import run_command
@@ -57,7 +59,7 @@ def collect(store: ChangeStore) -> None:
         store.set_note("position", [status.st_ino, end])
         if changes.sessions:
             store.set_note("sessions", changes.sessions)
-        store.set_note("begins_at", store.note("begins_at", int(time.time())))
+        store.extend_beginning(int(time.time()))
         store.expire(time.time())
     if end > start:
         run_command("fallocate", "--punch-hole", "--length", str(end), log)
@@ -73,18 +75,23 @@ def search(store: ChangeStore, query: dict[str, Any]) -> dict[str, Any]:
         user=query["user"],
     )
     changes, has_more = fold_folders(found, query["limit"])
-    return {"changes": changes, "has_more": has_more, "begins_at": store.note("begins_at", 0)}
+    return {"changes": changes, "has_more": has_more, "begins_at": store.begins_at, "origin": store.origin}
 
 
-def main(verb: str, query: str = "") -> None:
+def main(verb: str, argument: str = "") -> None:
     os.umask(0o077)
     if verb == "connect" or not (DIRECTORY / "samba.log").exists():
         connect()
     with closing(ChangeStore(DIRECTORY / "changes.db")) as store:
         collect(store)
         if verb == "search":
-            sys.stdout.write(json.dumps(search(store, json.loads(query))))
+            sys.stdout.write(json.dumps(search(store, json.loads(argument))))
+        elif verb == "merge":
+            with closing(ChangeStore(Path(argument))) as saved:
+                merge_changes(store, saved)
         else:
+            if verb == "collect":
+                exchange_changes(store)
             (DIRECTORY / "collected").touch()
 
 

@@ -153,7 +153,7 @@ class ChangesDialog(DialogFrame):
 
         def read(manager: ShareManager, job: Job) -> tuple[ChangeList, list[Row]]:
             found = read_changes(manager.nodes, self._state, self._share, query, job)
-            return found, build_rows(change_columns(), found.changes, key=lambda it: f"{it.node}/{it.id}")
+            return found, build_rows(change_columns(), found.changes, key=lambda it: f"{it.origin or it.node}/{it.id}")
 
         self._query.start(read, lambda answer: self._show_changes(*answer), self.stack.show_failed)
 

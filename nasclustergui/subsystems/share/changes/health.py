@@ -16,6 +16,9 @@ def change_log_problems(state: ShareState) -> Iterator[Problem]:
         if node.change_collector.is_bypassed:
             title = _("Changes that are made through {node} are not logged")
             text = _("smbd does not have the change log open. A changed “log level” can cause that.")
+        elif node.change_collector.lacks_copies:
+            title = _("The change log on {node} would be lost with that node")
+            text = _("It is neither copied to the other nodes nor backed up.")
         else:
             title = _("The change log on {node} is not maintained")
             text = _("{unit} is off or fails, so the log can fill the system disk.").format(unit=TIMER)

@@ -22,7 +22,8 @@ class Change:
     """A change that a client has made through `node`. Its paths are relative to the share.
 
     Attributes:
-        id: Its number on that node.
+        id: Its number within the `origin`, which is one installation of that node.
+        new_path: For a deletion, the hidden name that a Mac gave the file because it was still open.
         at: Its Unix time.
         started_at: When the first of a folder's contents was deleted. Otherwise the same as `at`.
         client: The client's address, or "" if it is unknown.
@@ -39,6 +40,7 @@ class Change:
     path: str
     new_path: str = ""
     item_count: int = 0
+    origin: str = ""
 
 
 @dataclass(frozen=True)
@@ -85,6 +87,7 @@ class ChangeCollector:
         is_enabled: Whether it is installed and its timer is enabled.
         is_overdue: Whether the timer has not had a successful run for an hour.
         is_bypassed: Whether smbd runs without having the log open.
+        lacks_copies: Whether it is of a release whose nodes kept only their own entries.
         can_be_configured: Whether Samba reads the [global] section of its registry.
     """
 
@@ -92,7 +95,8 @@ class ChangeCollector:
     is_overdue: bool = False
     is_bypassed: bool = False
     can_be_configured: bool = True
+    lacks_copies: bool = False
 
     @property
     def works(self) -> bool:
-        return self.is_enabled and not (self.is_overdue or self.is_bypassed)
+        return self.is_enabled and not (self.is_overdue or self.is_bypassed or self.lacks_copies)

@@ -87,6 +87,17 @@ def change_log_removal_step(node: str) -> Step:
     return removal_step(InstalledProgram(unused, node, unused.version))
 
 
+def last_copy_step(node: str) -> Step:
+    """Return the step for a node that is about to leave CTDB. Its failure must not keep the node there."""
+    return Step(
+        title=_("Pass the latest entries of the change log to the other nodes"),
+        node=node,
+        command=shell('"$@" || true', *collector_command("collect").argv, timeout=300.0),
+        driver="nodes",
+        unverified_reason=_("The other nodes store them within a minute."),
+    )
+
+
 def collector_command(*arguments: str, timeout: float = 60.0) -> Command:
     return Command(("python3", "-ISB", CHANGE_COLLECTOR.main_file, *arguments), timeout=timeout)
 

@@ -24,6 +24,9 @@ def kind_text(kind: ChangeKind) -> str:
 def change_path_text(change: Change) -> str:
     """Return the path, with the new one of a rename or the size of a deleted folder. It is printable."""
     path = printable(change.path or "/")
+    if change.new_path and change.kind is ChangeKind.DELETED:
+        text = _("{path} (deleted while open, and renamed to {name})")
+        return text.format(path=path, name=printable(change.new_path.rpartition("/")[2]))
     if change.new_path:
         return f"{path} → {printable(change.new_path)}"
     if change.item_count:
@@ -73,12 +76,13 @@ def recycle_bin_text(share: SmbShare, change: Change) -> str:
     """Return where the user sees the deleted files in the recycle bin, or "" if they cannot be there."""
     if change.kind is not ChangeKind.DELETED or not has_own_bins(share) or ".recycle-" in change.path:
         return ""
-    path = change.path.partition("/")[2] if share.has_user_directories else change.path
+    path = change.new_path or change.path
+    path = path.partition("/")[2] if share.has_user_directories else path
+    if has_flat_bins(share):
+        path = change.new_path.rpartition("/")[2]
     folder = ".recycle-" + change.user.rpartition("\\")[2]
     text = _(
         "The recycle bin of {user} may have it, in a newer version than any snapshot or backup: {path}. "
         "“Restore…” does not look there. If the user has been deleted, the bin went to the files' new owner, if any."
     )
-    return text.format(
-        user=printable(change.user), path=printable(folder if has_flat_bins(share) else f"{folder}/{path}")
-    )
+    return text.format(user=printable(change.user), path=printable(f"{folder}/{path}".rstrip("/")))

@@ -13,6 +13,7 @@ from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.announcements.model import is_announced
 from nasclustergui.subsystems.share.announcements.steps import removal_steps
 from nasclustergui.subsystems.share.changes.parameters import has_change_log
+from nasclustergui.subsystems.share.changes.steps import last_copy_step
 from nasclustergui.subsystems.share.setup import steps
 from nasclustergui.subsystems.share.setup.config import NODES_FILE
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbSetupFacts
@@ -54,10 +55,10 @@ def leave_steps(facts: SmbSetupFacts, node: str) -> LifecycleSteps:
     text = _("Its floating addresses move to the other nodes, and their clients reconnect. Its Samba stays stopped.")
     consequences.append(Consequence(Severity.INFO, _("{node} is removed from CTDB").format(node=node), text))
     if facts.share_state and any(map(has_change_log, facts.share_state.shares)):
-        title = _("“Who changed this?” no longer shows the changes that were made through {node}").format(node=node)
-        consequences.append(
-            Consequence(Severity.INFO, title, _("To keep them, first save the output of “share changes”."))
-        )
+        own_steps = (last_copy_step(node), *own_steps) if own_steps else ()
+        if any(member.change_collector.lacks_copies for member in facts.share_state.nodes):
+            title = _("“Who changed this?” no longer shows the changes that were made through {node}").format(node=node)
+            consequences.append(Consequence(Severity.WARN, title, _("Run “cluster upgrade”.")))
     node_lines = [f"#{line}" if line in removed else line for line in ctdb.nodes_file_lines]
     return LifecycleSteps((*own_steps, *steps.node_list_steps(remaining, node_lines)), tuple(consequences))
 

@@ -1,5 +1,8 @@
 """The program that keeps the change log on a node."""
 
+import json
+import shutil
+import sqlite3
 import sys
 import time
 from contextlib import closing
@@ -124,3 +127,106 @@ def test_oldest_changes_give_way_to_the_size_limit(node, monkeypatch):
     assert found["changes"][0]["path"] == "4999"
     assert 100 < len(found["changes"]) < 5000
     assert abs(found["begins_at"] - found["changes"][-1]["at"]) <= 2
+
+
+def test_file_that_a_mac_deletes_while_it_is_open_is_one_deletion(node):
+    hidden = "offers/.smbdeleteAAA1a2b4.4"
+    node.append(message("renameat", "offers/offer.pdf", hidden, age=900))
+    node.append(message("unlinkat", hidden), message("renameat", "~$a.doc", ".smbdelete1"))
+    (change,) = node.search()["changes"]
+    assert (change["kind"], change["path"], change["new_path"]) == ("deleted", "offers/offer.pdf", hidden)
+    assert change["started_at"] < time.time() - 800
+
+
+def test_acl_of_excels_copy_is_no_change(node):
+    for name in ("20270131", "8F3A2B00", "8F3A2B00"):
+        node.append(message("create_file", name, opening="open"), message("fset_nt_acl", name))
+        if name == "20270131":
+            assert node.column() == [name]
+    node.append(message("renameat", "a.xlsx", "1C2D3E4F.tmp"), message("renameat", "8F3A2B00", "a.xlsx"))
+    assert node.column() == ["20270131"]
+
+
+def test_database_of_an_earlier_release_keeps_its_entries(node):
+    changes = [("deleted", b"old\xff", b""), ("renamed", b"offer", b".smbdelete1"), ("deleted", b".smbdelete1", b"")]
+    with closing(sqlite3.connect(node.log.with_name("changes.db"))) as database, database:
+        database.executescript(sys.modules["change_store"]._SCHEMA)
+        for change in changes:
+            values = (b"sales", int(time.time()), b"bob", "", *change)
+            database.execute("INSERT INTO change VALUES (NULL, ?, ?, ?, ?, ?, ?, ?)", values)
+    node.append(message("unlinkat", "new"))
+    assert node.column(kind="deleted") == ["new", "offer", "old\udcff"]
+    assert node.column("id") == [4, 2, 1]
+
+
+class Cluster:
+    """Nodes whose databases are in one folder, and a dictionary in place of CTDB."""
+
+    def __init__(self, collector, monkeypatch):
+        self.collector = collector
+        self.active = {0, 1, 2}
+        self.messages = {}
+        self._monkeypatch = monkeypatch
+
+    def post(self, node, posted):
+        self.messages[node] = json.loads(json.dumps(posted))
+
+    def remove(self, node):
+        del self.messages[node]
+
+    def database(self, node):
+        return self.collector.log.with_name(f"{node}") / "changes.db"
+
+    def run(self, node, *lines):
+        program = self.collector.program
+        program.DIRECTORY = self.database(node).parent
+        program.DIRECTORY.mkdir(exist_ok=True)
+        local = Collector(program)
+        local.append(*lines)
+        members = sys.modules["ctdb_messages"].Members(node, self.active, self.active)
+        self._monkeypatch.setattr(sys.modules["change_copies"], "read_members", lambda: members)
+        self._monkeypatch.setattr(sys.modules["change_copies"], "MessageBoard", lambda: self)
+        with closing(program.ChangeStore(self.database(node))) as store:
+            program.collect(store)
+            program.exchange_changes(store)
+        return sorted(local.column())
+
+    def settle(self):
+        return [[self.run(node) for node in sorted(self.active)] for _round in range(6)][-1]
+
+
+def test_entries_outlast_the_rebuild_and_removal_of_every_node(node, monkeypatch):
+    monkeypatch.setattr(sys.modules["change_store"], "BATCH_CHANGES", 2)
+    cluster = Cluster(node, monkeypatch)
+    names = ["a", "b", "bad\udcff", "c", "last"]
+    cluster.run(0, *(message("unlinkat", name) for name in names[:-1]))
+    cluster.settle()
+    cluster.run(2, message("unlinkat", "last"))
+    cluster.active = {0, 1}
+    for rebuilt in (0, 1):
+        assert cluster.settle() == [names, names]
+        shutil.rmtree(cluster.database(rebuilt).parent)
+    assert cluster.settle() == [names, names]
+    assert [posted["batches"] for posted in cluster.messages.values()] == [[], []]
+
+
+def test_half_of_a_save_is_not_copied(node, monkeypatch):
+    monkeypatch.setattr(sys.modules["change_filter"], "SAVE_SECONDS", 3600)
+    cluster = Cluster(node, monkeypatch)
+    cluster.run(0, message("unlinkat", "gone"), message("renameat", "a.doc", "~WRL0002.tmp"))
+    assert cluster.run(1) == ["gone"]
+    cluster.run(0, message("renameat", "~WRD0001.tmp", "a.doc"))
+    assert cluster.settle() == [["gone"]] * 3
+
+
+def test_database_of_a_backup_is_merged_once(node, monkeypatch):
+    cluster = Cluster(node, monkeypatch)
+    cluster.run(0, message("unlinkat", "saved"))
+    cluster.messages.clear()
+    cluster.active = {1, 2}
+    cluster.run(1, message("unlinkat", "new"))
+    for _repetition in range(2):
+        saved, store = (node.program.ChangeStore(cluster.database(number)) for number in (0, 1))
+        with closing(saved), closing(store):
+            node.program.merge_changes(store, saved)
+    assert cluster.settle() == [["new", "saved"]] * 2

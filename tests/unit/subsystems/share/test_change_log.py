@@ -75,6 +75,19 @@ def test_nodes_are_merged_and_an_unreadable_one_is_named():
     assert (found.has_more, found.errors) == (True, {"node2": "No route"})
 
 
+def test_copies_stand_in_for_a_node_that_is_gone():
+    own = stored_change("own", origin="node1")
+    older, newer = (stored_change(path, age=age, origin="lost", node="node2") for path, age in (("a", 90), ("b", 60)))
+    taken_back = stored_change("saved.doc", age=30, origin="node1")
+    nodes = answering_nodes(node1=[own, older], node2=NasError("No route"), node3=[own, taken_back, newer, older])
+    found = read_changes(nodes, LOGGED, SALES, ChangeQuery(), Job("read"))
+    assert [(change.node, change.path) for change in found.changes] == [
+        ("node1", "own"),
+        ("node2", "b"),
+        ("node2", "a"),
+    ]
+
+
 def test_log_that_no_node_can_read_is_not_empty():
     nodes = answering_nodes(**dict.fromkeys(("node1", "node2", "node3"), NasError("No route")))
     with pytest.raises(NasError, match="No route"):
