@@ -1,49 +1,144 @@
-"""Keep a restored copy from being more open than the original beside it, and tell what overwriting changes."""
+"""Keep a restore from giving back access that was taken away. docs/design/file-restore.md has the rules."""
 
 from __future__ import annotations
 
 import os
-import struct
+import stat
+from collections import defaultdict
 from contextlib import suppress
 
-from restore_files import Entry, attribute_names, descriptor_path, open_directory
+from nascluster_node.access_history import Handover, read_history
+from restore_files import Entry, components, descriptor_path, find_entry, open_directory, read_directory
+from restore_inheritance import FolderChange, follow_folder, limit_to
 from restore_placing import Manifest
+from restore_posix_acls import ACCESS_ACL, Permissions, readers
 
-POSIX_ACL = "system.posix_acl_access"
-ACL_ATTRIBUTES = {POSIX_ACL, "system.posix_acl_default", "security.NTACL"}
-NAMED_USER, OWNING_GROUP, NAMED_GROUP, OTHER = 0x02, 0x04, 0x08, 0x20  # The tags of a POSIX ACL's entries
-READ = 4
 MAX_COMPARED_FOLDERS = 100
 
 
-def restrict_copies(manifest: Manifest, staged_top: int, volume_top: int) -> list[str]:
-    """Apply the originals' permissions to the staged copies. Return those that only root can open now.
+class PresentAccess:
+    """Adjusts the staged copies to the permissions that a volume has now.
 
-    Anyone may have created a file with the former name, so a new owner's permissions never apply to the old content.
+    Attributes:
+        closed: The copies that only root can open now.
     """
-    closed = []
-    for saved, current in manifest.compare(volume_top):
-        if current is None or current.kind != saved.kind or saved.kind not in ("file", "folder"):
-            continue
-        copy = descriptor_path(staged_top, saved.path)
-        saved_acls = read_acls(copy)
-        try:
-            with open_directory(volume_top, os.path.dirname(saved.path)) as parent:
-                current_acls = read_acls(descriptor_path(parent, os.path.basename(saved.path)))
-        except FileNotFoundError:
-            continue
-        if current.uid == saved.uid:
-            if (current.gid, current_acls) != (saved.gid, saved_acls):
-                set_permissions(copy, current._replace(mode=current.mode & (saved.mode | 0o770)), current_acls)
-            elif saved.mode & ~current.mode:
-                os.chmod(copy, saved.mode & current.mode)
-            continue
-        owners = {saved.uid, current.uid}
-        former_readers = readers(saved, saved_acls, owners)
-        if not former_readers or not former_readers <= readers(current, current_acls, owners):
-            set_permissions(copy, saved._replace(uid=os.geteuid(), mode=saved.mode & 0o700), acls={})
-            closed.append(saved.path)
-    return closed
+
+    def __init__(self, manifest: Manifest, staged_top: int, volume_top: int, *, overwrite: bool) -> None:
+        self.closed: list[str] = []
+        self._manifest = manifest
+        self._staged_top = staged_top
+        self._volume_top = volume_top
+        self._overwrite = overwrite
+        self._last_set: dict[str, Permissions] = {}  # By plans, which counts for folders that are gone
+        self._children: dict[str, set[str]] = defaultdict(set)  # Of the folders above the chosen paths
+        for names in (components(entry.path) for entry in manifest.chosen):
+            for depth in range(len(names)):
+                self._children["/".join(names[:depth])].add("/".join(names[: depth + 1]))
+        self._originals = {path for path in self._children if _is_folder(find_entry(volume_top, path))}
+        pairs = manifest.compare(volume_top)
+        self._originals |= {saved.path for saved, current in pairs if current and current.kind == saved.kind}
+        if _is_unused(volume_top):
+            self._originals.remove("")
+
+    def apply(self, saved_at: float, *, compares_top: bool = True) -> None:
+        """Without `compares_top`, the volume is another one, whose top says nothing about the saved folders."""
+        pending: list[tuple[str, FolderChange | None, tuple[Handover, ...]]] = [("", None, ())]
+        while pending:
+            path, parent, handovers = pending.pop()
+            change = None
+            if self._is_affected(path, parent, handovers):
+                original, recorded = self._read_original(path, saved_at)
+                handovers += recorded
+                change = self._adjust(path, original, parent, handovers)
+            inherited = change if path or compares_top else None
+            pending += [(child, inherited, handovers) for child in self._children_of(path)]
+
+    def _children_of(self, path: str) -> list[str]:
+        return [*self._children.get(path, ()), *(child.path for child in self._manifest.children.get(path, ()))]
+
+    def _is_affected(self, path: str, parent: FolderChange | None, handovers: tuple[Handover, ...]) -> bool:
+        entry = self._manifest.by_path.get(path)
+        if entry is None or path in self._originals or path in self._last_set or (parent and not parent.is_empty):
+            return True
+        return any(handover.apply(entry.uid, entry.gid) != (entry.uid, entry.gid) for handover in handovers)
+
+    def _read_original(self, path: str, saved_at: float) -> tuple[Permissions | None, tuple[Handover, ...]]:
+        """Also read what has happened since, if it is the directory of a share."""
+        if path in self._originals:
+            with suppress(FileNotFoundError), open_directory(self._volume_top, os.path.dirname(path)) as parent:
+                file = descriptor_path(parent, os.path.basename(path))
+                original = Permissions.read(file)
+                if not original.is_folder:
+                    return original, ()
+                history = read_history(file, saved_at)
+                self._last_set |= {
+                    os.path.join(path, name): Permissions(*each) for name, each in history.folders.items()
+                }
+                return original, history.handovers
+        return None, ()
+
+    def _adjust(
+        self, path: str, original: Permissions | None, parent: FolderChange | None, handovers: tuple[Handover, ...]
+    ) -> FolderChange:
+        copy = descriptor_path(self._staged_top, path)
+        staged = Permissions.read(copy)
+        saved = _handed_over(staged, handovers)
+        replaced: tuple[Permissions, ...] = ()
+        if stat.S_ISLNK(saved.mode):
+            result = saved
+        elif original is None or stat.S_IFMT(original.mode) != stat.S_IFMT(saved.mode):
+            result = saved
+            was_set = saved.is_folder and path in self._last_set
+            if was_set:
+                last = _handed_over(self._last_set[path], handovers)
+                result = last if last.uid == saved.uid else limit_to(saved, last)
+            result = follow_folder(result, parent, may_gain=not was_set) if parent else result
+        elif saved.is_folder and (self._overwrite or path in self._children):  # The original stays in its place.
+            result = original
+            replaced = (*(parent.replaced if parent else ()), *([saved] if saved.uid != original.uid else ()))
+        elif saved.uid == original.uid:
+            result = original if self._overwrite else _like_original(saved, original)
+        else:
+            result = self._beside_stranger(path, follow_folder(saved, parent) if parent else saved, original)
+        if result != staged:
+            result.write(copy, staged)
+        return FolderChange(saved, result, replaced)
+
+    def _beside_stranger(self, path: str, saved: Permissions, original: Permissions) -> Permissions:
+        """Anyone may have created a file with the former name, so a new owner's permissions open no old content.
+
+        In a team's folder, whoever saves a file last becomes its owner, and the readers stay the same.
+        """
+        owners = {saved.uid, original.uid}
+        former_readers = readers(saved.access_rights(), owners)
+        if former_readers and former_readers <= readers(original.access_rights(), owners):
+            return limit_to(saved, original)
+        self.closed.append(path)
+        return Permissions(os.geteuid(), saved.gid, stat.S_IFMT(saved.mode) | saved.mode & 0o700, acls={})
+
+
+def _handed_over(permissions: Permissions, handovers: tuple[Handover, ...]) -> Permissions:
+    for handover in handovers:
+        uid, gid = handover.apply(permissions.uid, permissions.gid)
+        permissions = permissions._replace(uid=uid, gid=gid)
+    return permissions
+
+
+def _like_original(saved: Permissions, original: Permissions) -> Permissions:
+    if (original.gid, original.acls) == (saved.gid, saved.acls):
+        return saved._replace(mode=saved.mode & original.mode)
+    return original._replace(mode=original.mode & (saved.mode | 0o770))
+
+
+def _is_folder(entry: Entry | None) -> bool:
+    return entry is not None and entry.kind == "folder"
+
+
+def _is_unused(top: int) -> bool:
+    """Return whether a volume is still as it was created, so that nobody has chosen the permissions of its top."""
+    status = os.fstat(top)
+    is_as_created = (status.st_uid, status.st_gid, stat.S_IMODE(status.st_mode)) == (os.geteuid(), os.getegid(), 0o755)
+    return is_as_created and not read_directory(top, "")
 
 
 def changed_folders(collisions: list[tuple[Entry, Entry]], saved_top: int | None, volume_top: int) -> list[object]:
@@ -68,34 +163,8 @@ def changed_folders(collisions: list[tuple[Entry, Entry]], saved_top: int | None
 
 def permissions(folder: Entry, top: int | None) -> dict[str, object]:
     """Describe a folder in the format of share/folder_acls.py. Without `top`, its ACL is left out."""
-    acl = b""
+    acl = []
     if top is not None:
         with open_directory(top, folder.path) as directory:
-            acl = read_acls(descriptor_path(directory, ".")).get(POSIX_ACL, b"")
-    return {"uid": folder.uid, "gid": folder.gid, "mode": folder.mode, "acl": list(struct.iter_unpack("<HHI", acl[4:]))}
-
-
-def read_acls(path: str) -> dict[str, bytes]:
-    return {name: os.getxattr(path, name, follow_symlinks=False) for name in attribute_names(path) & ACL_ATTRIBUTES}
-
-
-def readers(entry: Entry, acls: dict[str, bytes], owners: set[int]) -> set[tuple[int, int]]:
-    """Return who may read besides the owners. In a team's folder, whoever saves a file last becomes its owner."""
-    group_rights = entry.mode >> 3  # With an ACL, this is the mask.
-    entries = list(struct.iter_unpack("<HHI", acls.get(POSIX_ACL, b"")[4:])) or [(OWNING_GROUP, group_rights, 0)]
-    found = {(OTHER, 0)} if entry.mode & READ else set()
-    for tag, rights, number in entries:
-        grantee = (NAMED_GROUP, entry.gid) if tag == OWNING_GROUP else (tag, number)
-        # A user's private group has the user's ID.
-        if grantee[0] in (NAMED_USER, NAMED_GROUP) and grantee[1] not in owners and rights & group_rights & READ:
-            found.add(grantee)
-    return found
-
-
-def set_permissions(path: str, entry: Entry, acls: dict[str, bytes]) -> None:
-    os.chown(path, entry.uid, entry.gid)
-    for name in read_acls(path).keys() - acls.keys():
-        os.removexattr(path, name)
-    for name, value in acls.items():
-        os.setxattr(path, name, value)
-    os.chmod(path, entry.mode)
+            acl = Permissions.read(descriptor_path(directory, ".")).entries(ACCESS_ACL)
+    return {"uid": folder.uid, "gid": folder.gid, "mode": folder.mode, "acl": acl}

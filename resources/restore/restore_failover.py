@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import os
 import tempfile
 from collections.abc import Iterator
@@ -10,11 +11,11 @@ from pathlib import Path
 
 from nascluster_node import failover
 from nascluster_node.bind_mounts import bind_mount
-from nascluster_node.commands import run_command
 from nascluster_node.isolation import enter_private_namespace
 from restore_files import DIRECTORY_FLAGS, Entry, Failure, read_directory
 
 PLACEHOLDER_INODE = 2  # Of the empty folder that a snapshot has instead of a subvolume
+_LIBC = ctypes.CDLL(None, use_errno=True)
 
 
 class HeldVolume:
@@ -32,9 +33,9 @@ class HeldVolume:
         return not failover.is_held(self._volume)
 
     def require_complete(self) -> None:
-        """Also wait until Ceph has what was written, so that the next holder would have it."""
-        if self._writable:
-            run_command("sync", "--file-system", failover.mount_point(self._volume))
+        """Also wait until Ceph has what was written. Only a descriptor from before a failed write reports it."""
+        if self._writable and _LIBC.syncfs(self.top):
+            raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
         _require_held(self._volume)
 
     def read_whole_directory(self, path: str) -> list[Entry]:

@@ -13,23 +13,24 @@ import syslog
 import time
 import unicodedata
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
-from itertools import count, islice
+from contextlib import ExitStack, contextmanager, suppress
+from itertools import islice
 from pathlib import Path
 from typing import Any
 
+from nascluster_node import glusterd
 from nascluster_node.commands import SEARCH_PATH
-from restore_access import changed_folders, restrict_copies
+from nascluster_node.failover import is_failover_volume
+from restore_access import PresentAccess, changed_folders
 from restore_files import Entry, Failure, components, descriptor_path, find_entry, open_directory, read_directory
-from restore_mounts import RUN_DIRECTORY, mounted
-from restore_placing import Manifest, Placer, require_folders_above, require_room, staging_area
+from restore_mounts import RUN_DIRECTORY, Mount, mounted
+from restore_names import labelled_path, numbered_labels
+from restore_placing import Manifest, Placer, Replacement, require_folders_above, require_room, staging_area
 from restore_restic import REPLACEMENT_CHARACTER, BackupSource, damage_failure
 from restore_snapshot import SnapshotSource
 from restore_subvolumes import Subvolumes
 
 Json = dict[str, Any]
-MAX_NAME_BYTES = 255
-MAX_EXTENSION_LENGTH = 16
 MAX_EXAMPLES = 20
 PROGRESS_SECONDS = 0.5
 
@@ -127,8 +128,15 @@ def preview(request: Json) -> Json:
             require_folders_above(volume.top, destination)
         replaced = [(wanted, found) for wanted, found in collisions if found.kind != "folder"]
         replaced.sort(key=lambda pair: (-pair[1].modified, pair[1].path))
-        require_room(volume.top, manifest, destinations, collisions)
+        # Those that differ in size or time are expected to be kept.
+        kept = [found for wanted, found in replaced if found[1:4] != wanted[1:4]] if request.get("keeps_beside") else []
+        require_room(volume.top, manifest, destinations, collisions, kept)
+        limitations = source.limitations()
+        with original_volume(request) as original:
+            if original is None and has_original_volume(request):
+                limitations.append("original-unreadable")
         saved_top = source.mount.top if isinstance(source, SnapshotSource) else None
+        changing = collisions if request.get("earlier_permissions") else []
         space = os.statvfs(volume.top)
         volume.require_complete()
         return manifest.totals() | {
@@ -136,13 +144,14 @@ def preview(request: Json) -> Json:
             "replaced": len(replaced),
             "replaced_newer": sum(found.modified > wanted.modified for wanted, found in replaced),
             "replaced_examples": [found.path for _wanted, found in replaced[:MAX_EXAMPLES]],
+            "replaced_in": sorted({os.path.dirname(found.path).partition("/")[0] for _wanted, found in replaced}),
             "created_parents": missing_parents(volume.top, destinations),
             "merged_folders": len(collisions) - len(replaced),
-            "changed_folders": changed_folders(collisions, saved_top, volume.top),
+            "changed_folders": changed_folders(changing, saved_top, volume.top),
             "free": space.f_bavail * space.f_frsize,
             "uids": sorted({entry.uid for entry in manifest.by_path.values()}),
             "gids": sorted({entry.gid for entry in manifest.by_path.values()}),
-            "limitations": source.limitations(),
+            "limitations": limitations,
         }
 
 
@@ -154,23 +163,28 @@ def missing_parents(top: int, destinations: list[str]) -> list[str]:
 def free_path(top: int, entry: Entry, request: Json) -> str:
     """Return the original path if it is free, or else one with the label. The copy of a whole share stays inside it."""
     path = entry.path
-    numbers = count(2)
-    label = request["label"]
+    labels = numbered_labels(request["label"])
     while find_entry(top, path):
+        label = next(labels)
         path = os.path.join(entry.path, label) if entry.path == request["directory"] else labelled_path(entry, label)
-        label = f"{request['label']}-{next(numbers)}"
     return path
 
 
-def labelled_path(entry: Entry, label: str) -> str:
-    folder, name = os.path.split(entry.path)
-    stem, extension = os.path.splitext(name)
-    if entry.kind == "folder" or len(extension) > MAX_EXTENSION_LENGTH:
-        stem, extension = name, ""
-    ending = f" ({label}){extension}"
-    while len(os.fsencode(stem + ending)) > MAX_NAME_BYTES:
-        stem = stem[:-1]
-    return os.path.join(folder, stem + ending)
+@contextmanager
+def original_volume(request: Json) -> Iterator[Mount | None]:
+    """Yield the volume whose files go to another one, or None if that is not so or it cannot be read here."""
+    with ExitStack() as stack:
+        mount = None
+        if has_original_volume(request):
+            with suppress(Failure, OSError):
+                mount = stack.enter_context(mounted(request["volume"]))
+        yield mount
+
+
+def has_original_volume(request: Json) -> bool:
+    if not request.get("is_other_volume") or request.get("earlier_permissions"):
+        return False
+    return is_failover_volume(request["volume"]) or glusterd.volume_directory(request["volume"]).exists()
 
 
 class Progress:
@@ -193,6 +207,7 @@ class Progress:
 
 def restore(request: Json) -> Json:
     paths = request["paths"]
+    started_at = time.time()
     with (
         open_source(request) as source,
         mounted(request["target"], writable=True) as volume,
@@ -211,9 +226,13 @@ def restore(request: Json) -> Json:
             with open_directory(staging, f"files/{top}".rstrip("/")) as staged:
                 manifest.verify(staged)
                 altered_links = links_with_lost_bytes(staged, entries) if request["job"] else []
-                closed = [] if request["overwrite"] else restrict_copies(manifest, staged, volume.top)
-                replaceable = replaceable_paths(request, manifest, volume.top)
-                placer = Placer(manifest, staged, volume.top, replaceable, subvolumes)
+                closed = apply_present_access(request, manifest, staged, volume)
+                replacement = Replacement(
+                    paths=replaceable_paths(request, manifest, volume.top),
+                    kept_label=request.get("kept_label", ""),
+                    saved_until=started_at if request.get("has_snapshot") else 0,
+                )
+                placer = Placer(manifest, staged, volume.top, replacement, subvolumes)
                 volume.require_complete()
                 progress.write("placing")
                 destinations = {path: request["destinations"][index] for index, path in enumerate(paths)}
@@ -224,7 +243,23 @@ def restore(request: Json) -> Json:
             progress.file.unlink(missing_ok=True)
     if damaged:
         raise damage_failure("partly-restored", damaged)
-    return manifest.totals() | {"altered_links": altered_links, "closed": closed}
+    return manifest.totals() | {"altered_links": altered_links, "closed": closed, "kept": placer.kept_count}
+
+
+def apply_present_access(request: Json, manifest: Manifest, staged: int, target: Mount) -> list[str]:
+    """Return the copies that only root can open."""
+    if request.get("earlier_permissions"):
+        return []
+    closed = []
+    with original_volume(request) as original:
+        if original:
+            access = PresentAccess(manifest, staged, original.top, overwrite=True)
+            access.apply(request["time"])
+            original.require_complete()
+            closed += access.closed
+    access = PresentAccess(manifest, staged, target.top, overwrite=request["overwrite"])
+    access.apply(request["time"], compares_top=not request.get("is_other_volume"))
+    return sorted({*closed, *access.closed})
 
 
 def links_with_lost_bytes(top: int, entries: list[Entry]) -> list[str]:

@@ -6,12 +6,14 @@ Users can change the volume at any time, so everything outside the staging direc
 from __future__ import annotations
 
 import fcntl
+import filecmp
 import os
 import shutil
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
+from typing import NamedTuple
 
 from nascluster_node.failover import SUBVOLUME_INODE
 from nascluster_node.failover_limits import read_size_limit
@@ -29,6 +31,7 @@ from restore_files import (
     read_directory,
 )
 from restore_mounts import Mount
+from restore_names import labelled_path, numbered_labels
 from restore_subvolumes import Subvolumes
 
 
@@ -87,8 +90,10 @@ def require_folders_above(top: int, path: str) -> None:
         raise Failure("not-a-folder", os.path.dirname(path)) from None
 
 
-def require_room(top: int, manifest: Manifest, destinations: list[str], collisions: list[tuple[Entry, Entry]]) -> None:
-    """Refuse files that exceed the size limit of an existing folder."""
+def require_room(
+    top: int, manifest: Manifest, destinations: list[str], collisions: list[tuple[Entry, Entry]], kept: list[Entry]
+) -> None:
+    """Refuse files that exceed the size limit of an existing folder. The `kept` ones free no space."""
     growth: Counter[str] = Counter()
 
     def add(path: str, size: int) -> None:
@@ -96,7 +101,7 @@ def require_room(top: int, manifest: Manifest, destinations: list[str], collisio
             growth[path] += size
             path = os.path.dirname(path)
 
-    for entry in manifest.by_path.values():
+    for entry in (*manifest.by_path.values(), *kept):
         add(entry.path, entry.size)
     for _wanted, found in collisions:
         add(found.path, -found.size)
@@ -143,17 +148,32 @@ def staging_area(volume: Mount) -> Iterator[int]:
                     shutil.rmtree(files, ignore_errors=True)
 
 
+class Replacement(NamedTuple):
+    """What may be replaced or merged into.
+
+    Attributes:
+        kept_label: A replaced file with other content gets this in its name. Without one, it is deleted.
+        saved_until: A snapshot has the files that were last changed before this time, so those are not kept.
+    """
+
+    paths: set[str]
+    kept_label: str
+    saved_until: float
+
+
 class Placer:
-    """Moves staged entries into the volume. Only what is at the `replaceable` paths is replaced or merged into."""
+    """Moves staged entries into the volume."""
 
     def __init__(
-        self, manifest: Manifest, staged_top: int, volume_top: int, replaceable: set[str], subvolumes: Subvolumes
+        self, manifest: Manifest, staged_top: int, volume_top: int, replacement: Replacement, subvolumes: Subvolumes
     ) -> None:
         self._subvolumes = subvolumes
         self._manifest = manifest
         self._staged_top = staged_top
         self._volume_top = volume_top
-        self._replaceable = replaceable
+        self._replacement = replacement
+        self._replaced_inodes: set[int] = set()
+        self.kept_count = 0
 
     def place(self, entry: Entry, destination: str) -> None:
         *parents, name = components(destination) or [""]
@@ -186,23 +206,49 @@ class Placer:
 
     def _move(self, entry: Entry, parent: int, name: str) -> None:
         existing = find_entry(parent, name)
-        if existing and entry.path not in self._replaceable:
+        if existing and entry.path not in self._replacement.paths:
             raise Failure("target-changed", entry.path)
         if existing and existing.kind == entry.kind == "folder":
             self._fill_folder(entry.path, parent, name, self._manifest.children[entry.path])
         elif not entry.path or (not existing and entry.kind == "folder" and self._subvolumes.is_wanted(parent, name)):
             self._create_folder(entry.path, parent, name, self._manifest.children[entry.path])
         else:
-            self._rename(entry, parent, name, replaces=existing is not None)
+            self._rename(entry, parent, name, existing)
 
-    def _rename(self, entry: Entry, parent: int, name: str, *, replaces: bool) -> None:
+    def _rename(self, entry: Entry, parent: int, name: str, existing: Entry | None) -> None:
         staged = self._subvolumes.renamable_path(self._staged_top, entry, self._manifest.children, parent)
         inode = os.lstat(staged).st_ino
-        if replaces and entry.kind == "folder":
-            os.unlink(name, dir_fd=parent)
-        elif replaces and entry.kind == "file":
+        if existing and entry.kind == "file":
             with open(staged, "rb") as file:
                 os.fsync(file)  # A power cut must not lose both versions.
+        if existing and self._is_worth_keeping(existing, parent, entry, staged):
+            self._keep(existing, parent)
+        elif existing and entry.kind == "folder":
+            os.unlink(name, dir_fd=parent)
         os.rename(staged, name, dst_dir_fd=parent)
         if os.lstat(name, dir_fd=parent).st_ino != inode:
             raise Failure("mismatch", entry.path)
+
+    def _is_worth_keeping(self, existing: Entry, parent: int, entry: Entry, staged: str) -> bool:
+        if not self._replacement.kept_label:
+            return False
+        status = os.lstat(existing.path, dir_fd=parent)
+        # Replacing one hard link changes the ctime of the others.
+        changed_at = status.st_mtime if status.st_ino in self._replaced_inodes else status.st_ctime
+        self._replaced_inodes.add(status.st_ino)
+        if changed_at < self._replacement.saved_until:
+            return False
+        if (existing.kind, existing.size) != (entry.kind, entry.size):
+            return existing.kind != "special"
+        if existing.kind == "link":
+            return os.readlink(existing.path, dir_fd=parent) != os.readlink(staged)
+        if existing.kind != "file":
+            return False
+        with open(os.open(existing.path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=parent), "rb") as file:
+            return not filecmp.cmp(f"/proc/self/fd/{file.fileno()}", staged, shallow=False)
+
+    def _keep(self, existing: Entry, parent: int) -> None:
+        names = (labelled_path(existing, label) for label in numbered_labels(self._replacement.kept_label))
+        name = next(name for name in names if find_entry(parent, name) is None)
+        os.rename(existing.path, name, src_dir_fd=parent, dst_dir_fd=parent)
+        self.kept_count += 1

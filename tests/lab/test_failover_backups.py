@@ -136,7 +136,7 @@ def test_scheduled_backup_starts_again_on_the_next_holder(office: Lab) -> None:
 def test_holder_is_cut_off_during_a_backup_and_a_restore(office: Lab) -> None:
     start_slow_backup(office)
     on_holder(office, "rm -rf docs")
-    point = run_json(office, f"restore points --share={FAST_SHARE}")["points"][0]["name"]
+    point = points_of_kind(office, "backup")[0]["name"]
     words = ("restore", "files", f"--share={FAST_SHARE}", f"--from={point}", "docs", "--yes")
     pause_restore = "until pkill -STOP -f '^[^ ]*restic .* restore .*--target=/proc/'; do sleep 0.05; done"
     with Writer(office, FAST_SHARE, flushes=True) as writer, ThreadPoolExecutor() as executor:
@@ -178,13 +178,18 @@ def test_job_with_a_disk_fetches_the_volume(office: Lab) -> None:
     assert ".snaps" not in saved
 
 
+def points_of_kind(lab: Lab, kind: str) -> list[dict]:
+    return [point for point in run_json(lab, f"restore points --share={FAST_SHARE}")["points"] if point["kind"] == kind]
+
+
 def test_files_come_back_from_a_snapshot_of_the_share(office: Lab) -> None:
     on_holder(office, "rm -rf docs; mkdir -p docs/deep; echo first > docs/deep/1.txt; ln docs/deep/1.txt docs/link.txt")
     before = on_holder(office, f"cd docs; {DESCRIBE}")
+    earlier = len(points_of_kind(office, "snapshot"))  # Each overwriting restore has taken one.
     run_json(office, f"share snapshot create {FAST_SHARE} --yes")
     on_holder(office, "echo second > docs/deep/1.txt; rm docs/link.txt")
     points = run_json(office, f"restore points --share={FAST_SHARE}")["points"]
     assert points[0]["kind"] == "snapshot"
     run_json(office, f"restore files --share={FAST_SHARE} docs --overwrite --yes --confirm={FAST_SHARE}")
     assert on_holder(office, f"cd docs; {DESCRIBE}") == before
-    assert protection(office)[FAST_SHARE]["snapshots"] == 1
+    assert protection(office)[FAST_SHARE]["snapshots"] == len(points_of_kind(office, "snapshot")) == earlier + 2

@@ -73,9 +73,10 @@ def test_awkward_files_come_back_with_their_metadata(cluster: Lab) -> None:
     cluster.sh(1, "cd /mnt/data/odd && echo new >hard && rm -r inner* && mkdir /srv/outside && chmod 700 .")
     cluster.sh(1, r"ln -s /srv/outside /mnt/data/odd/$(printf 'inner\351')")
     restore(cluster, "files", "odd", "--overwrite", "--yes", status=4)
-    restore(cluster, "files", "odd", *OVERWRITE)
+    restore(cluster, "files", "odd", "--earlier-permissions", *OVERWRITE)
     assert describe_in_volume(cluster, "data", "odd") == before
     assert cluster.sh(1, "ls /srv/outside").stdout == ""
+    assert "before-restore-data" in restore(cluster, "points")
 
 
 def test_restore_works_through_sudo_and_as_an_exported_script(cluster: Lab, tmp_path: Path) -> None:

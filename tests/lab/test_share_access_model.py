@@ -218,7 +218,7 @@ def assert_clients_agree(lab: Lab, smb_client: Popen[str], state: ShareState, na
 
 def restore_from_snapshot(random: Random, lab: Lab) -> tuple[str, str]:
     """Restore the folder as it was when it was open to all, in its place or beside it."""
-    options = random.choice(("", f"--overwrite --confirm {VOLUME}"))
+    options = random.choice(("", f"--overwrite --earlier-permissions --confirm {VOLUME}"))
     line = f"restore files {WATCHED} --volume {VOLUME} --yes {options}"
     return line, CommandLine(lab)(line)
 

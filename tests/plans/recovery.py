@@ -56,6 +56,7 @@ def facts(files: Mapping[str, str] = FILES, *, smb_conf: str = "", state: ShareS
         saved=parse_saved_server("node1", files, smb_conf),
         volumes=(VolumeRecovery(whole_volume_spec(POINT), quotas, preview),),
         limits=None,
+        schedules=() if SavedFile.SERVER_SID in files else None,
         nfs=nfs.setup_facts(),
         announcer=AnnouncerFacts(),
     )

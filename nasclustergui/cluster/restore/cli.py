@@ -92,6 +92,8 @@ def restore_files(session: Session, options: Namespace) -> Exit:
         point=_chosen_point(session, location, options),
         overwrite=options.overwrite,
         other_volume=options.to_volume,
+        earlier_permissions=options.earlier_permissions,
+        discards_replaced=options.discard_replaced,
     )
     plan = run_without_progress("restore", partial(RestoreReader(session).plan, spec))
     return run_restore(session, plan, options)

@@ -13,9 +13,10 @@ from nasclustergui.cluster.restore.program import parse_answer, progress_command
 from nasclustergui.cluster.restore.texts import amount_text
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import Cancelled, NasError, OutcomeUnknown
-from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
+from nasclustergui.core.units import format_count
 from nasclustergui.execution.checks import BaseDriver, CheckTable
 from nasclustergui.remote.node import Nodes, run_checked
 from nasclustergui.session.session import Session
@@ -82,6 +83,13 @@ def _summarize(job: Job, request: dict[str, Any], answer: Any) -> None:
     if closed := answer.get("closed"):
         note = _("Only root can open these copies, because the originals have other owners now: {names}.")
         text = join_sentences(text, note.format(names=summarize_names(printable(f"/{path}") for path in closed)))
+    if kept := answer.get("kept"):
+        note = ngettext(
+            "{n} replaced file is kept, with “({label})” in its name.",
+            "{n} replaced files are kept, with “({label})” in their names.",
+            kept,
+        )
+        text = join_sentences(text, note.format(n=format_count(kept), label=request["kept_label"]))
     lost_limits = request.get("lost_limits", [])
     if lost_limits is None:
         text = join_sentences(text, _("Any quota limits of the folders are not restored"))

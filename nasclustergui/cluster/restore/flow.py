@@ -10,6 +10,7 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.restore.driver import register_restore_driver
 from nasclustergui.cluster.restore.model import BrowserPosition, LocationKind, RestoreLocation
+from nasclustergui.cluster.restore.plans import DRIVER
 from nasclustergui.cluster.restore.read import RestoreReader, former_share_locations, share_locations
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -103,7 +104,7 @@ class FileRestoreFlow(Flow):
 
     def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
         position = self._positions_by_plan_title.pop(plan.title, None)
-        if position and error is None and plan.steps[0].driver == GLUSTER.id:
+        if position and error is None and all(step.driver != DRIVER for step in plan.steps):
             self._open(position)
 
     def _locations(self) -> list[RestoreLocation]:

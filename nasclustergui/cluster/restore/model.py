@@ -17,6 +17,8 @@ from nasclustergui.core.text import printable
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
 from nasclustergui.subsystems.share.permissions.model import Acl
 
+SAFETY_SNAPSHOT_LABEL = "before-restore"  # Starts the name of the snapshot that precedes overwriting
+
 
 class LocationKind(StrEnum):
     SHARE = "share"
@@ -119,9 +121,15 @@ def newest_first(points: Iterable[RestorePoint]) -> list[RestorePoint]:
 
 
 def default_point(points: Iterable[RestorePoint]) -> RestorePoint | None:
-    """Return the newest restore point that is known to be complete. One of unknown age is the last choice."""
-    confirmed = (point for point in points if point.is_confirmed)
-    return max(confirmed, key=lambda point: (not point.is_future, point.time), default=None)
+    """Return the newest restore point that is known to be complete.
+
+    One of unknown age is a later choice, and the last is the snapshot of files that a restore was to replace.
+    """
+
+    def rank(point: RestorePoint) -> tuple[bool, bool, float]:
+        return not point.id.startswith(SAFETY_SNAPSHOT_LABEL), not point.is_future, point.time
+
+    return max((point for point in points if point.is_confirmed), key=rank, default=None)
 
 
 class FileEntry(NamedTuple):
@@ -161,6 +169,8 @@ class FileRestoreSpec:
     Attributes:
         other_volume: Receives the files instead of their own volume.
         subvolumes: The folders at the top of a failover volume that become subvolumes if they are missing.
+        earlier_permissions: Whether the saved owners and permissions come back, whatever has changed since.
+        discards_replaced: Whether overwritten files are neither in a new snapshot nor kept under another name.
     """
 
     location: RestoreLocation
@@ -169,10 +179,16 @@ class FileRestoreSpec:
     overwrite: bool = False
     other_volume: str = ""
     subvolumes: tuple[str, ...] = ()
+    earlier_permissions: bool = False
+    discards_replaced: bool = False
 
     @property
     def target_volume(self) -> str:
         return self.other_volume or self.location.moved_to or self.location.volume
+
+    @property
+    def is_for_other_volume(self) -> bool:
+        return self.other_volume not in ("", self.point.volume, self.location.moved_to)
 
     @property
     def paths(self) -> list[str]:
@@ -190,9 +206,10 @@ class RestorePreview:
     Attributes:
         destinations: One for each of the spec's `paths`.
         replaced: How many existing files would be overwritten. The examples are the most recently modified ones.
-        merged_folders: How many folders exist already, and would get their earlier metadata.
-        changed_folders: The path, present and earlier permissions of those of the uppermost ones that differ.
-        limitations: The codes of what the node's restic cannot restore.
+        replaced_in: The folders at the top of the volume that have such files, and "" for the top itself.
+        merged_folders: How many folders exist already.
+        changed_folders: The path, present and earlier permissions of the uppermost ones whose permissions change.
+        limitations: The codes of what cannot be restored or compared.
         uids: Those of the files' owners, like `gids` for their groups.
         created_parents: The missing folders above the destinations.
     """
@@ -205,6 +222,7 @@ class RestorePreview:
     replaced: int = 0
     replaced_newer: int = 0
     replaced_examples: tuple[str, ...] = ()
+    replaced_in: tuple[str, ...] = ()
     merged_folders: int = 0
     changed_folders: tuple[tuple[str, Acl, Acl], ...] = ()
     limitations: tuple[str, ...] = ()

@@ -29,6 +29,10 @@ def add_commands(parser: ArgumentParser) -> None:
     files.add_argument("paths", nargs="+", metavar="PATH", help=path_help)
     text = _("replace existing files instead of restoring beside them")
     files.add_argument("--overwrite", action="store_true", help=text)
+    text = _("do not keep the overwritten files, in a snapshot or under another name")
+    files.add_argument("--discard-replaced", action="store_true", help=text)
+    text = _("also restore the owners and permissions, which gives back access that was taken away since")
+    files.add_argument("--earlier-permissions", action="store_true", help=text)
     files.add_argument("--to-volume", default="", metavar="VOLUME", help=_("restore into another volume"))
     _add_recovery_command(commands)
 

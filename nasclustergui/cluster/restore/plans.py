@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterator
 
 from nasclustergui.cluster.restore.checks import FilesVerified
 from nasclustergui.cluster.restore.limits import LimitRestoration
-from nasclustergui.cluster.restore.model import FileRestoreSpec, RestorePreview
+from nasclustergui.cluster.restore.model import SAFETY_SNAPSHOT_LABEL, FileRestoreSpec, RestorePreview
 from nasclustergui.cluster.restore.program import program_command
+from nasclustergui.cluster.restore.safeguards import RestoreSafeguards
 from nasclustergui.cluster.restore.texts import amount_text, point_source
+from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import SCRIPT_ON_STDIN, Consequence, Plan, Risk, Step
-from nasclustergui.core.units import format_count, format_day_and_time, format_size
+from nasclustergui.core.units import format_count, format_day_and_time, format_size, to_local_time
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.gluster.plans.steps import volume_resources
 
@@ -26,10 +29,13 @@ def plan_restore_files(
     cluster: str,
     owners: LifecycleSteps | None = None,
     limits: LimitRestoration | None = None,
+    safeguards: RestoreSafeguards | None = None,
 ) -> Plan:
     """Plan a restore. It has no recipe: the node compares again after copying, which can take hours."""
     name = spec.other_volume or spec.location.name
     limits = limits or LimitRestoration()
+    safeguards = safeguards or RestoreSafeguards()
+    kept_label = "" if spec.discards_replaced else _("replaced {time}").format(time=time_label(wall_time()))
     command = program_command(
         "restore",
         spec.point,
@@ -38,12 +44,17 @@ def plan_restore_files(
         destinations=preview.destinations,
         overwrite=spec.overwrite,
         max_replaced=preview.replaced,
+        time=spec.point.time,
+        earlier_permissions=spec.earlier_permissions,
+        is_other_volume=spec.is_for_other_volume,
+        kept_label=kept_label if preview.replaced else "",
+        has_snapshot=bool(safeguards.snapshot_steps),
         **({"subvolumes": spec.subvolumes} if spec.subvolumes else {}),
         lost_limits=limits.lost_paths if limits.lost_paths is None else limits.lost_paths[:_MAX_NAMED_LIMITS],
     )
     owners = owners or LifecycleSteps()
     has_other_owners = any(consequence.severity is Severity.CRITICAL for consequence in owners.consequences)
-    risk = Risk.CAUTION if preview.merged_folders or has_other_owners else Risk.SAFE
+    risk = Risk.CAUTION if preview.merged_folders or has_other_owners or spec.earlier_permissions else Risk.SAFE
     step = Step(
         title=_("Copy the files, verify them and move them into place"),
         node=spec.point.node,
@@ -55,19 +66,42 @@ def plan_restore_files(
     verified = FilesVerified(preview.files).as_postcondition(
         _("Every file is there with its type, size, owner and mode")
     )
-    irreversible = _("Overwritten files can only be recovered from a snapshot or backup that has them.")
+    fate = _replaced_files_text(kept_label, safeguards)
+    warnings = _warnings(spec, preview, fate)
     return Plan(
         title=_("Restore files in {name}").format(name=name),
         cluster=cluster,
-        steps=(*owners.steps, step.with_postconditions(verified), *limits.steps),
-        consequences=(*owners.consequences, *_warnings(spec, preview), *limits.consequences, *_notes(spec, preview)),
-        undo_text=irreversible if preview.replaced else _("Delete the restored files."),
+        steps=(
+            *owners.steps,
+            *safeguards.snapshot_steps,
+            step.with_postconditions(verified),
+            *safeguards.flush_steps,
+            *limits.steps,
+        ),
+        consequences=(*owners.consequences, *warnings, *limits.consequences, *_notes(spec, preview)),
+        undo_text=fate if preview.replaced else _("Delete the restored files."),
         confirmation_name=name,
         locked_resources=(*volume_resources(spec.target_volume, "files"), *limits.locked_resources),
         cancel_effect_text=_("Files that are already in place stay there. The other copies are removed."),
         icon="history",
         effect=_effect(spec, preview),
     )
+
+
+def time_label(unix_time: float) -> str:
+    """Return a time for a file's name, in which Windows allows no colon."""
+    return time.strftime("%Y-%m-%d %H.%M", to_local_time(unix_time))
+
+
+def _replaced_files_text(kept_label: str, safeguards: RestoreSafeguards) -> str:
+    if safeguards.snapshot_steps:
+        text = _("A new snapshot, “{label}”, has their present content until you delete it.")
+        return text.format(label=SAFETY_SNAPSHOT_LABEL)
+    if kept_label:
+        return _("Those with other content stay in their folders, with “({label})” in their names.").format(
+            label=kept_label
+        )
+    return _("Overwritten files can only be recovered from a snapshot or backup that has them.")
 
 
 def _effect(spec: FileRestoreSpec, preview: RestorePreview) -> str:
@@ -78,9 +112,13 @@ def _effect(spec: FileRestoreSpec, preview: RestorePreview) -> str:
     return join_sentences(text, _("They replace the present ones.") if preview.replaced else "")
 
 
-def _warnings(spec: FileRestoreSpec, preview: RestorePreview) -> Iterator[Consequence]:
+def _warnings(spec: FileRestoreSpec, preview: RestorePreview, fate_of_replaced: str) -> Iterator[Consequence]:
     if preview.replaced:
-        yield _overwrite_warning(spec, preview)
+        yield _overwrite_warning(spec, preview, fate_of_replaced)
+    if "original-unreadable" in preview.limitations:
+        title = _("{node} cannot read the present permissions in {volume}")
+        text = _("Only those in the other volume are applied, so access that was taken away can come back.")
+        yield Consequence(Severity.WARN, title.format(node=spec.point.node, volume=spec.point.volume), text)
     if preview.size > preview.free:
         text = _("The files are copied before any is replaced, and only {size} is free.")
         yield Consequence(Severity.WARN, _("The volume may fill up"), text.format(size=format_size(preview.free)))
@@ -101,15 +139,15 @@ def _warnings(spec: FileRestoreSpec, preview: RestorePreview) -> Iterator[Conseq
         yield Consequence(Severity.WARN, _("Unusually many files had changed before this backup"), text)
 
 
-def _overwrite_warning(spec: FileRestoreSpec, preview: RestorePreview) -> Consequence:
+def _overwrite_warning(spec: FileRestoreSpec, preview: RestorePreview, fate: str) -> Consequence:
     title = ngettext("{n} file is overwritten", "{n} files are overwritten", preview.replaced)
     text = ", ".join(map(spec.location.display_path, preview.replaced_examples))
     if unnamed := preview.replaced - len(preview.replaced_examples):
         text = _("{names} and {n} more").format(names=text, n=format_count(unnamed))
-    if newer := preview.replaced_newer:
+    if (newer := preview.replaced_newer) and spec.discards_replaced:
         lost = ngettext("{n} has newer changes, which are lost.", "{n} have newer changes, which are lost.", newer)
         text = join_sentences(text, lost.format(n=format_count(newer)))
-    return Consequence(Severity.WARN, title.format(n=format_count(preview.replaced)), text)
+    return Consequence(Severity.WARN, title.format(n=format_count(preview.replaced)), join_sentences(text, fate))
 
 
 def _notes(spec: FileRestoreSpec, preview: RestorePreview) -> Iterator[Consequence]:
@@ -119,15 +157,18 @@ def _notes(spec: FileRestoreSpec, preview: RestorePreview) -> Iterator[Consequen
     destinations = summarize_names(map(spec.location.display_path, preview.destinations))
     yield Consequence(Severity.INFO, title, f"{point_source(spec.point)} → {destinations}")
     if preview.merged_folders:
-        title = _("Existing folders get their earlier owners and permissions")
+        yield Consequence(Severity.INFO, _("Files that were added to the folders since are kept"))
+    if spec.earlier_permissions:
+        title = _("The files and folders get their earlier owners and permissions")
         text = join_sentences(
-            _("Files that were added to them since are kept."),
+            _("Access that was taken away since comes back."),
             _("Who gains access is checked only for the uppermost 100 folders, and not for Windows or backed-up ACLs."),
         )
-        yield Consequence(Severity.INFO, title, text)
-    if list(preview.destinations) != spec.paths:
-        title = _("A copy is no more open than its original is now")
-        yield Consequence(Severity.INFO, title, _("Files without an original get their earlier permissions."))
+        is_unused = preview.merged_folders <= 1 and spec.paths == [""]
+        yield Consequence(Severity.INFO if is_unused else Severity.WARN, title, text)
+    else:
+        text = _("A file gets the permissions that it has now. A deleted one follows the changes of its folder.")
+        yield Consequence(Severity.INFO, _("Access that was taken away since stays so"), text)
     limitations = {
         "sparse-files": _("Sparse files take up their full size."),
         "link-targets": _("Link targets that are not valid UTF-8 are altered."),

@@ -25,7 +25,11 @@ _MODULES = (
     "restore_snapshot",
     "restore_subvolumes",
     "restore_restic",
+    "restore_names",
     "restore_placing",
+    "restore_posix_acls",
+    "restore_windows_acls",
+    "restore_inheritance",
     "restore_access",
 )
 MAX_REQUEST_BYTES = 62_000  # The request is quoted for one or two shells, and Linux limits an argument to 128 KiB.
@@ -53,10 +57,12 @@ def program_command(verb: str, point: RestorePoint, **arguments: object) -> Comm
 def playback_command(command: Command) -> Command:
     """Return the command under which the demo has the answer to a `program_command`.
 
-    It leaves out what must not matter: the program's version, the number of rows, and a label in the local time zone.
+    It leaves out what must not matter: the program's version, the number of rows, a label in the local time zone,
+    and the options of a restore.
     """
     verb, request = map(str, command.argv[-2:])
-    arguments = {name: value for name, value in json.loads(request).items() if name not in ("limit", "label")}
+    ignored = ("limit", "label", "keeps_beside", "earlier_permissions", "is_other_volume")
+    arguments = {name: value for name, value in json.loads(request).items() if name not in ignored}
     if arguments.get("overwrite") or arguments.get("directory") not in arguments.get("paths", ()):
         arguments.pop("directory", None)  # It only decides where the copy of a whole share goes.
     return Command(("nascluster-restore", verb, json.dumps(arguments)))

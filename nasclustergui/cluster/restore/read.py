@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import cache, partial
@@ -37,8 +36,13 @@ from nasclustergui.cluster.restore.model import (
     VersionHistory,
     newest_first,
 )
-from nasclustergui.cluster.restore.plans import plan_restore_files
+from nasclustergui.cluster.restore.plans import plan_restore_files, time_label
 from nasclustergui.cluster.restore.program import parse_answer, playback_command, program_command
+from nasclustergui.cluster.restore.safeguards import (
+    RestoreSafeguards,
+    subvolume_snapshot_steps,
+    volume_snapshot_steps,
+)
 from nasclustergui.cluster.restore.saved_limits import (
     QUOTAS_FILE,
     read_brick_limits,
@@ -52,7 +56,6 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.units import to_local_time
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.backup.model import TEMPORARY_SNAPSHOT_PREFIX, JobStatus, StoredBackup, is_future
@@ -61,9 +64,11 @@ from nasclustergui.subsystems.backup.subsystem import BACKUP
 from nasclustergui.subsystems.backup.validation import no_ready_node_text
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.gluster.commands.refusals import LVM_MISSING
+from nasclustergui.subsystems.gluster.plans.flush import brick_flush_steps
 from nasclustergui.subsystems.gluster.plans.steps import pick_command_node
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
 from nasclustergui.subsystems.gluster.snapshots.plans import plan_activate
+from nasclustergui.subsystems.gluster.snapshots.plans.precaution import SnapshotTarget
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
@@ -102,7 +107,7 @@ def former_share_locations(state: ShareState) -> list[RestoreLocation]:
 
 def _gain_consequences(spec: FileRestoreSpec, preview: RestorePreview, read_shares: ShareReader) -> list[Consequence]:
     """Name who gains access when folders get their earlier permissions."""
-    if not preview.changed_folders:
+    if not (spec.earlier_permissions and preview.changed_folders):
         return []
     try:
         state = read_shares()
@@ -210,14 +215,43 @@ class RestoreReader:
         state = self._failover_state(read_shares)
         if spec.target_volume in state.failover_volumes:
             spec = self.on_holder(spec, state, (*state.shares, *state.nfs.exports), job)
-        preview = self.preview(spec, job)
+        preview, safeguards = self._preview_with_safeguards(spec, state, job)
         read_files = cache(
             partial(read_saved_files, self._session.nodes, spec.point, (*ACCOUNT_FILES, QUOTAS_FILE), job)
         )
         owners = self._owner_steps(spec, preview, read_shares, read_files, job)
         limits = self._limits(spec, preview, state, read_files, job)
-        plan = plan_restore_files(spec, preview, self._session.profile.name, owners, limits)
+        plan = plan_restore_files(spec, preview, self._session.profile.name, owners, limits, safeguards)
         return replace(plan, consequences=(*_gain_consequences(spec, preview, read_shares), *plan.consequences))
+
+    def _preview_with_safeguards(
+        self, spec: FileRestoreSpec, state: ShareState, job: Job
+    ) -> tuple[RestorePreview, RestoreSafeguards]:
+        wants_snapshot = spec.overwrite and not spec.discards_replaced
+        if volume := state.failover_volumes.get(spec.target_volume):
+            has_snapshot = wants_snapshot and volume.subvolumes is not None
+            preview = self.preview(spec, job, has_snapshot=has_snapshot)
+            is_needed = has_snapshot and preview.replaced
+            steps = subvolume_snapshot_steps(state, volume, preview.replaced_in) if is_needed else ()
+            return preview, RestoreSafeguards(snapshot_steps=steps)
+        if self._session.playback or not self._session.has_subsystem(GLUSTER):
+            return self.preview(spec, job), RestoreSafeguards()
+        target = self.snapshot_target(spec.target_volume, job) if wants_snapshot else None
+        steps = volume_snapshot_steps(target) if target else ()
+        preview = self.preview(spec, job, has_snapshot=bool(steps))
+        pool = target.state if target else self._session.require_manager(GLUSTER).read_for_planning(job)
+        written = pool.volume(spec.target_volume)
+        flush_steps = brick_flush_steps(pool, written) if written else ()
+        return preview, RestoreSafeguards(steps if preview.replaced else (), flush_steps)
+
+    def snapshot_target(self, volume: str, job: Job) -> SnapshotTarget | None:
+        """Return None if the snapshots of a GlusterFS volume cannot be read, as on nodes without LVM."""
+        try:
+            target = self._session.read_volume_snapshots(volume, job)
+        except NasError:
+            return None
+        assert isinstance(target, SnapshotTarget)
+        return target
 
     def on_holder(
         self, spec: FileRestoreSpec, state: ShareState, shares: Iterable[SmbShare | NfsExport], job: Job
@@ -290,7 +324,7 @@ class RestoreReader:
         manager = self._session.manager(SHARE)
         return manager.read_fresh(job) if manager else ShareState()
 
-    def preview(self, spec: FileRestoreSpec, job: Job) -> RestorePreview:
+    def preview(self, spec: FileRestoreSpec, job: Job, *, has_snapshot: bool = False) -> RestorePreview:
         return self._ask(
             "preview",
             spec.point,
@@ -300,7 +334,10 @@ class RestoreReader:
             paths=spec.paths,
             overwrite=spec.overwrite,
             directory=spec.location.directory,
-            label=time.strftime("%Y-%m-%d %H.%M", to_local_time(spec.point.time)),  # Windows allows no colon.
+            label=time_label(spec.point.time),
+            keeps_beside=not (has_snapshot or spec.discards_replaced),
+            earlier_permissions=spec.earlier_permissions,
+            is_other_volume=spec.is_for_other_volume,
         )
 
     def activation_plan(self, snapshot: Snapshot, job: Job) -> Plan:

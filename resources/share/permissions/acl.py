@@ -23,6 +23,7 @@ from contextlib import suppress
 
 from acl_entries import DEFAULT, FILES, FOLDERS, INHERIT_ONLY, INHERITED, NO_PROPAGATE, PROTECTED, entry
 from narrower import PosixNarrowing, WindowsNarrowing
+from nascluster_node.access_history import record_permissions
 from nascluster_node.mounts import mount_at
 from nascluster_node.names import SNAPSHOTS, is_internal_name
 from tree_job import FinishedFiles, TreeJob, report, require_no_job_at
@@ -414,6 +415,8 @@ def set_acl(share, path, old, new):
     fd = open_unchanged_folder(share, acls, path, [old, new])
     write_pending(fd, {"limited": sorted(acls.Narrowing.find_limited(old, new).union(read_pending(fd)["limited"]))})
     acls.write(fd, new)
+    with suppress(OSError):  # A full volume must not keep access open.
+        record_permissions(share["path"], path, fd)
 
 
 def start_narrowing(acls, fd, acl, keep):

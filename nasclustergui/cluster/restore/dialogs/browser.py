@@ -7,7 +7,7 @@ from functools import partial
 
 from PySide6.QtCore import QSize, Qt, Signal
 from PySide6.QtGui import QKeyEvent
-from PySide6.QtWidgets import QComboBox, QWidget
+from PySide6.QtWidgets import QCheckBox, QComboBox, QWidget
 
 from nasclustergui.cluster.restore.dialogs.files import FilesPane
 from nasclustergui.cluster.restore.dialogs.points import PointLoader, QueryGroup
@@ -76,6 +76,8 @@ class RestoreBrowser(DialogFrame):
             DisplayState.WARNING, "", buttons=[Button(_("Try again"), small=True, on_click=self.reload)]
         )
         self.status_label = ElidedLabel(role="text_secondary")
+        self.permissions_box = QCheckBox(_("Also restore the earlier owners and permissions"))
+        self.discard_box = QCheckBox(_("Do not keep overwritten files"))
         self.overwrite_button = Button(
             _("Restore and overwrite…"), "danger-quiet", on_click=partial(self._restore, overwrite=True)
         )
@@ -102,9 +104,10 @@ class RestoreBrowser(DialogFrame):
             gap=0,
         )
         self._panes = as_widget(row(stretched(left, 3), Separator(vertical=True), stretched(self.files, 7), gap=0))
+        options = row(FLEXIBLE_SPACE, self.permissions_box, self.discard_box, gap=24, margins=(24, 8, 24, 8))
         buttons = (Button(_("Cancel"), on_click=self.reject), self.overwrite_button, self.restore_button)
         self.set_body_and_footer(
-            col(self._banner_bar, stretched(self._panes), gap=0),
+            col(self._banner_bar, stretched(self._panes), Separator(), options, gap=0),
             row(self.status_label, FLEXIBLE_SPACE, *buttons, margins=(24, 12, 24, 12)),
         )
 
@@ -182,7 +185,14 @@ class RestoreBrowser(DialogFrame):
 
     def _restore(self, *, overwrite: bool) -> None:
         if choice := self.files.choice():
-            spec = FileRestoreSpec(self.files.location, choice.point, choice.paths, overwrite=overwrite)
+            spec = FileRestoreSpec(
+                self.files.location,
+                choice.point,
+                choice.paths,
+                overwrite=overwrite,
+                earlier_permissions=self.permissions_box.isChecked(),
+                discards_replaced=self.discard_box.isChecked(),
+            )
             self._plan(lambda reader, job: reader.plan(spec, job))
 
     def _activate(self) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from nasclustergui.cluster.restore.model import (
     FileRestoreSpec,
@@ -11,7 +11,10 @@ from nasclustergui.cluster.restore.model import (
     RestorePreview,
     SavedLimit,
 )
+from nasclustergui.cluster.restore.safeguards import RestoreSafeguards
+from nasclustergui.core.snapshot_schedules import SnapshotSchedule
 from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget
+from nasclustergui.subsystems.gluster.snapshots.saved_schedules import ScheduleTarget
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.domain.model import DomainFacts
 from nasclustergui.subsystems.share.model import ShareState
@@ -24,13 +27,15 @@ class VolumeRecovery:
     """One volume's part of the backup.
 
     Attributes:
-        quotas: None for a failover volume.
+        quotas: None for a failover volume, like `schedule_target`.
         preview: None if its files are left as they are.
     """
 
     spec: FileRestoreSpec
     quotas: QuotaTarget | None
     preview: RestorePreview | None
+    safeguards: RestoreSafeguards = field(default_factory=RestoreSafeguards)
+    schedule_target: ScheduleTarget | None = None
 
     @property
     def point(self) -> RestorePoint:
@@ -44,6 +49,7 @@ class RecoveryFacts:
     Attributes:
         limits: None if the backup has only the size limits of the shares.
         domain: None unless the cluster must join one.
+        schedules: Those of GlusterFS volumes. None if the backup does not list them.
     """
 
     state: ShareState
@@ -53,10 +59,13 @@ class RecoveryFacts:
     nfs: NfsSetupFacts
     announcer: AnnouncerFacts
     domain: DomainFacts | None = None
+    schedules: tuple[SnapshotSchedule, ...] | None = None
 
     def covers(self, volume: str, directory: str) -> bool:
         return any(part.point.volume == volume and part.point.covers(directory) for part in self.volumes)
 
 
 def whole_volume_spec(point: RestorePoint) -> FileRestoreSpec:
-    return FileRestoreSpec(RestoreLocation.of_volume(point.volume), point, chosen_paths=("",), overwrite=True)
+    """The permissions come back with the accounts that they name."""
+    location = RestoreLocation.of_volume(point.volume)
+    return FileRestoreSpec(location, point, chosen_paths=("",), overwrite=True, earlier_permissions=True)

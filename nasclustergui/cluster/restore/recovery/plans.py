@@ -10,22 +10,30 @@ from nasclustergui.cluster.protection.sources import fixed_directory, share_sour
 from nasclustergui.cluster.restore.failover import plan_subvolume_limits
 from nasclustergui.cluster.restore.limits import LimitRestoration, plan_saved_limit
 from nasclustergui.cluster.restore.model import SavedLimit
-from nasclustergui.cluster.restore.plans import plan_restore_files
+from nasclustergui.cluster.restore.plans import DRIVER, plan_restore_files
 from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, VolumeRecovery
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Consequence, Plan, without_repeats
+from nasclustergui.core.plan import Consequence, Plan, Step, without_repeats
+from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.backup.commands import RUNNER
 from nasclustergui.subsystems.gluster.model import is_quota_enabled
 from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget, plan_enable
+from nasclustergui.subsystems.gluster.snapshots.saved_schedules import volume_schedule_steps
+from nasclustergui.subsystems.share.changes.parameters import has_change_log
+from nasclustergui.subsystems.share.changes.steps import collector_command
 from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.recovery import accounts, shares
 from nasclustergui.subsystems.share.recovery.domain import domain_steps
 from nasclustergui.subsystems.share.recovery.owners import nameless_owner_steps
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
+from nasclustergui.subsystems.share.recovery.schedules import with_volume_schedules
 from nasclustergui.subsystems.share.recovery.server_settings import server_setting_steps
 from nasclustergui.subsystems.share.recovery.volume_kinds import conversion_consequences, on_present_volumes
 from nasclustergui.subsystems.share.smb.parameters import size_limit, user_limit
+from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 
 
 def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: str) -> Plan:
@@ -33,9 +41,20 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
     state = facts.state
     restored = _with_restored_shares_only(facts)
     saved = on_present_volumes(state, restored)
+    saved = replace(saved, shares=with_volume_schedules(saved.shares, facts.schedules or ()))
+    of_shares = [schedule for share in restored.shares for schedule in share_schedules(share).values()]
+    schedules = [
+        volume_schedule_steps(part.point.volume, part.schedule_target, (*(facts.schedules or ()), *of_shares))
+        for part in facts.volumes
+        if part.schedule_target
+    ]
     domain = domain_steps(state, saved, facts.domain, join)
     server = server_setting_steps(state, saved, facts.announcer)
-    file_plans = [plan_restore_files(part.spec, part.preview, cluster) for part in facts.volumes if part.preview]
+    file_plans = [
+        plan_restore_files(part.spec, part.preview, cluster, safeguards=part.safeguards)
+        for part in facts.volumes
+        if part.preview
+    ]
     previews = [part.preview for part in facts.volumes if part.preview]
     nameless = nameless_owner_steps(
         state.clustered_nodes,
@@ -51,9 +70,15 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
         *domain.steps,
         *server.steps,
         *shares.volume_steps(state, saved),
-        *(replace(step, title=plan.title) for plan in file_plans for step in plan.steps),
+        *(
+            replace(step, title=plan.title) if step.driver == DRIVER else step
+            for plan in file_plans
+            for step in plan.steps
+        ),
         *without_repeats((*shares.missing_directory_steps(state, saved), *limit_steps)),
         *shares.serving_steps(state, saved, facts.nfs),
+        *(step for part in schedules for step in part.steps),
+        *_change_log_steps(facts, saved),
     )
     consequences = (
         *_file_consequences(file_plans),
@@ -63,6 +88,7 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
         *domain.consequences,
         *server.consequences,
         *(entry for restoration in limits for entry in restoration.consequences if entry.severity is not Severity.INFO),
+        *(entry for part in schedules for entry in part.consequences),
         *conversion_consequences(state, restored, saved),
         *_remaining_work(facts, restored),
     )
@@ -72,7 +98,7 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
         steps=steps,
         consequences=sort_by_severity(dict.fromkeys(consequences)),
         effect=_("The files, users and shares come back as the backup has them."),
-        undo_text=_("What is overwritten cannot be brought back. The repository is not changed."),
+        undo_text=_("Replaced files are kept, but not the replaced settings. The repository is not changed."),
         locked_resources=(
             "share",
             *(f"gluster/{part.point.volume}" for part in facts.volumes),
@@ -81,6 +107,16 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
         cancel_effect_text=_("Completed steps are kept. Start it again, without the files if they are in place."),
         icon="life-buoy",
     )
+
+
+def _change_log_steps(facts: RecoveryFacts, saved: SavedServer) -> Iterator[Step]:
+    """The other nodes get the entries from this one."""
+    point = facts.volumes[0].point
+    if any(map(has_change_log, saved.shares)) and any(node.name == point.node for node in facts.state.clustered_nodes):
+        script = load_compact_script("restore", "merge_change_log.sh")
+        command = shell(script, RUNNER, point.job, point.id, *collector_command("merge").argv, timeout=None)
+        reason = _("The command fails if it cannot store the entries.")
+        yield Step(_("Restore the change log"), point.node, command, driver="nodes", unverified_reason=reason)
 
 
 def _with_restored_shares_only(facts: RecoveryFacts) -> SavedServer:
@@ -163,5 +199,8 @@ def _remaining_work(facts: RecoveryFacts, restored: SavedServer) -> Iterator[Con
     if limited := [share.name for share in restored.shares if user_limit(share)]:
         title = _("The home folders in these shares get their limits within minutes: {names}")
         yield Consequence(Severity.INFO, title.format(names=", ".join(limited)))
-    title = _("Volume options, snapshot schedules and backup jobs are not restored")
+    if facts.schedules is None and not all(share.is_on_failover_volume for share in restored.shares):
+        title = _("This backup lacks the snapshot schedules of GlusterFS volumes")
+        yield Consequence(Severity.WARN, title, _("Schedule the snapshots again."))
+    title = _("Volume options and backup jobs are not restored")
     yield Consequence(Severity.INFO, title, _("To continue the backups, edit the job afterwards."))

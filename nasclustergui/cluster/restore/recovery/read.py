@@ -8,13 +8,23 @@ from nasclustergui.cluster.restore.configuration import read_saved_files, read_s
 from nasclustergui.cluster.restore.model import RestorePoint, newest_first
 from nasclustergui.cluster.restore.read import RestoreReader
 from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, VolumeRecovery, whole_volume_spec
+from nasclustergui.cluster.restore.safeguards import RestoreSafeguards
 from nasclustergui.cluster.restore.saved_limits import QUOTAS_FILE, parse_limits, read_quota_target
 from nasclustergui.core.errors import CommandFailed, InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.backup.subsystem import BACKUP
+from nasclustergui.subsystems.gluster.plans.flush import brick_flush_steps
 from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget
+from nasclustergui.subsystems.gluster.snapshots.saved_schedules import (
+    SCHEDULES_FILE,
+    ScheduleTarget,
+    parse_saved_schedules,
+)
+from nasclustergui.subsystems.gluster.snapshots.schedule import read_schedules
+from nasclustergui.subsystems.gluster.snapshots.schedule_plans import peers_in_failover_order
+from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.share.announcements.read import read_announcer_facts
 from nasclustergui.subsystems.share.domain.read import read_domain_facts
 from nasclustergui.subsystems.share.guards import require_admin_node
@@ -45,7 +55,7 @@ class RecoveryReader:
         state = self._files.share_state(job)
         samba_node = session.nodes[require_admin_node(state).name]
         _require_volumes(state, points)
-        files = read_saved_files(session.nodes, points[0], (*SavedFile, QUOTAS_FILE), job)
+        files = read_saved_files(session.nodes, points[0], (*SavedFile, QUOTAS_FILE, SCHEDULES_FILE), job)
         if not all(name in files for name in _REQUIRED_FILES):
             text = _("This backup lacks the users and shares. Samba was not available on the node that saved it.")
             raise InvalidInput(text, hint=_("Choose another backup, or restore only the files."))
@@ -56,6 +66,7 @@ class RecoveryReader:
             state=state,
             saved=saved,
             limits=parse_limits(files.get(QUOTAS_FILE, "")),
+            schedules=parse_saved_schedules(files.get(SCHEDULES_FILE, "")),
             nfs=read_setup_facts(session, state, job) if saved.exports else NfsSetupFacts(nodes=()),
             announcer=read_announcer_facts(session, job),
             domain=read_domain_facts(session.nodes, state, realm, job) if realm else None,
@@ -66,12 +77,20 @@ class RecoveryReader:
         self, point: RestorePoint, state: ShareState, saved: SavedServer, job: Job, *, with_files: bool
     ) -> VolumeRecovery:
         spec = whole_volume_spec(point)
-        quotas = None
         if point.volume in state.failover_volumes:
             spec = self._files.on_holder(spec, state, (*saved.shares, *saved.exports), job)
-        else:
-            quotas = self._read_quotas(point.volume, job)
-        return VolumeRecovery(spec, quotas, self._files.preview(spec, job) if with_files else None)
+            return VolumeRecovery(spec, quotas=None, preview=self._files.preview(spec, job) if with_files else None)
+        quotas = self._read_quotas(point.volume, job)
+        pool = self._session.require_manager(GLUSTER).pool
+        schedules = read_schedules(pool, [peer.node for peer in peers_in_failover_order(quotas.state)], job)
+        periods = tuple(status.period for status in schedules if status.volume == point.volume)
+        return VolumeRecovery(
+            spec,
+            quotas,
+            preview=self._files.preview(spec, job) if with_files else None,
+            safeguards=RestoreSafeguards(flush_steps=brick_flush_steps(quotas.state, quotas.volume)),
+            schedule_target=ScheduleTarget(self._files.snapshot_target(point.volume, job), periods),
+        )
 
     def _read_quotas(self, volume: str, job: Job) -> QuotaTarget:
         try:

@@ -173,6 +173,15 @@ def _parse_schedule(volume: str, period: SchedulePeriod, argv: Sequence[str], ca
     )
 
 
+def parse_schedule_units(text: str) -> SnapshotSchedule | None:
+    """Parse a schedule's service and timer. Return None if they differ from what the application writes."""
+    settings = dict(line.split("=", 1) for line in text.splitlines() if "=" in line)
+    argv = settings.get("ExecStart", "").split()
+    if len(argv) < 3 or argv[2] not in SchedulePeriod:
+        return None
+    return _parse_schedule(argv[1], SchedulePeriod(argv[2]), argv, settings.get("OnCalendar", ""))
+
+
 def read_node_schedules(node: Node, job: Job) -> tuple[NodeSchedule, ...]:
     return parse_schedules(node.name, node.run(_LIST, job))
 

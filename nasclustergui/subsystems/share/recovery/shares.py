@@ -41,6 +41,7 @@ from nasclustergui.subsystems.share.smb.steps import (
     store_share_command,
 )
 from nasclustergui.subsystems.share.storage.lookup import storage_of
+from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 from nasclustergui.subsystems.share.subvolumes.steps import missing_installation_steps
 from nasclustergui.subsystems.share.volume_options import serve_snapshots_step, volume_options_step
 
@@ -71,8 +72,8 @@ def volume_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
     if any(map(has_change_log, saved.shares)):
         yield from change_log_steps(state)
     yield from installation_steps_for(saved.shares, names)
-    if homes := next(filter(has_subvolume_homes, saved.shares), None):
-        yield from missing_installation_steps(state, state.require_failover_volume(homes.volume))
+    if maintained := [share for share in saved.shares if has_subvolume_homes(share) or share_schedules(share)]:
+        yield from missing_installation_steps(state, state.require_failover_volume(maintained[0].volume))
 
 
 def missing_directory_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:

@@ -28,7 +28,7 @@ from nasclustergui.subsystems.share.subvolumes.parameters import (
     share_schedules,
     subvolume_name,
 )
-from nasclustergui.subsystems.share.subvolumes.steps import preparation_steps, subvolume_command
+from nasclustergui.subsystems.share.subvolumes.steps import preparation_steps, snapshot_step, subvolume_command
 
 DEFAULT_LABEL = "manual"
 _LABEL = re.compile(r"[A-Za-z0-9][A-Za-z0-9-]{0,63}")
@@ -76,17 +76,11 @@ def plan_create_snapshot(state: ShareState, name: str, label: str, cluster: str)
         text = _("Labels that start with “{prefix}” are reserved for schedules.").format(prefix=SCHEDULED_PREFIX)
         raise InvalidInput(text, field="label")
     title = _("Create a snapshot of share {name}").format(name=share.name)
-    known = (snapshot.name for snapshot in subvolume.snapshots if snapshot.label == label)
-    exists = subvolume_command("has-snapshot", volume.name, subvolume.name, label, *known)
-    step = Step(title, volume.holder, subvolume_command("snapshot", volume.name, subvolume.name, label), driver="nodes")
     kept = Consequence(Severity.INFO, _("The snapshot is kept until you delete it"), _space_text())
     return Plan(
         title=title,
         cluster=cluster,
-        steps=(
-            *preparation_steps(state, volume),
-            step.with_postconditions(command_succeeds(_("The snapshot exists"), exists)),
-        ),
+        steps=(*preparation_steps(state, volume), snapshot_step(title, volume, subvolume, label)),
         consequences=sort_by_severity([kept, *_scope_consequences(share)]),
         undo_text=_("Delete the snapshot."),
         confirmation_name=share.name,

@@ -13,7 +13,7 @@ from nasclustergui.core.resources import load_script
 from nasclustergui.machines.programs.catalog import SUBVOLUME_MAINTENANCE
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.failover.model import FailoverVolume, snapshot_directory
+from nasclustergui.subsystems.share.failover.model import FailoverVolume, Subvolume, snapshot_directory
 from nasclustergui.subsystems.share.guards import require_admin_node, require_mounted_volume
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
@@ -25,6 +25,13 @@ TIMER = "nascluster-subvolumes.timer"
 def subvolume_command(operation: str, volume: str, subvolume: str, *arguments: str) -> Command:
     program = ("/usr/bin/python3", "-IBXutf8", SUBVOLUME_MAINTENANCE.main_file)
     return Command((*program, operation, "--", volume, subvolume, *arguments), timeout=600.0)
+
+
+def snapshot_step(title: str, volume: FailoverVolume, subvolume: Subvolume, label: str) -> Step:
+    known = (snapshot.name for snapshot in subvolume.snapshots if snapshot.label == label)
+    exists = subvolume_command("has-snapshot", volume.name, subvolume.name, label, *known)
+    step = Step(title, volume.holder, subvolume_command("snapshot", volume.name, subvolume.name, label), driver="nodes")
+    return step.with_postconditions(command_succeeds(_("The snapshot exists"), exists))
 
 
 def _installation_title() -> str:

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.access.changes import widening_consequence
+from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.internal_names import SNAPSHOTS
+from nasclustergui.core.node_library import bundled_script
 from nasclustergui.core.plan import Consequence, Risk, Step
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.scripts import shell
@@ -35,7 +37,19 @@ def transfer_steps(state: ShareState, user: str, new_owner: str) -> Iterator[Ste
             undo_text=_("Cannot be undone"),
             unverified_reason=_("The shares are not searched a second time. chown fails if it cannot change a file."),
         )
+        yield _handover_record_step(node.name, share, user, new_owner)
         yield from limit_removal_steps(state, share, node.name, user, new_owner)
+
+
+def _handover_record_step(node: str, share: SmbShare, user: str, new_owner: str) -> Step:
+    program = ("python3", "-I", "-c", bundled_script("share", "record_handover.py"))
+    return Step(
+        title=_("Note the new owner in {share}, for files that are restored later").format(share=share.name),
+        node=node,
+        command=Command((*program, share.path, user, new_owner), timeout=90.0),
+        driver=DRIVER,
+        unverified_reason=_("The command fails if it cannot write the note."),
+    )
 
 
 def file_consequences(state: ShareState, user: str, new_owner: str) -> Iterator[Consequence]:

@@ -6,6 +6,7 @@ import pytest
 
 from nasclustergui.cluster.restore.failover import on_target_holder, snapshot_points
 from nasclustergui.cluster.restore.model import FileRestoreSpec, LocationKind, RestoreLocation
+from nasclustergui.cluster.restore.safeguards import subvolume_snapshot_steps
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.subsystems.share.failover.model import Subvolume, SubvolumeReport, SubvolumeSnapshot
 from tests.support.failover_states import HEALTHY, MOVING, with_holder
@@ -38,3 +39,10 @@ def test_only_the_holder_restores() -> None:
     with pytest.raises(InvalidInput, match="node2 holds failover volume fast") as raised:
         on_target_holder(spec, HEALTHY, ["node1"], ())
     assert raised.value.hint.endswith("node1.")
+
+
+def test_each_subvolume_with_replaced_files_gets_one_snapshot() -> None:
+    state = with_holder(subvolume_report=REPORT)
+    steps = subvolume_snapshot_steps(state, state.require_failover_volume("fast"), ["", "plain", "projects"])
+    taken = [step.command.argv[-2:] for step in steps if "snapshot" in step.command.argv]
+    assert taken == [("", "before-restore"), ("projects", "before-restore")]

@@ -4,61 +4,18 @@ import os
 import shutil
 import subprocess
 import sys
-from contextlib import contextmanager
+import time
 from importlib import import_module
 from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
 
-from nasclustergui.core.resources import bundled_path
 from tests.support.awkward_files import ACL, NAMES, SPARSE_BYTES, create, describe
+from tests.support.restore_program import LocalNode, local_node
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the program runs on Linux")
 both_sources = pytest.mark.parametrize("node", ["snapshot", "backup"], indirect=True)
-
-
-class LocalNode:
-    def __init__(self, saved: Path, folder: Path, job: str) -> None:
-        self.saved = saved
-        self.volume = folder / "volume"
-        self.volume.mkdir()
-        self.status_file = folder / ".meta/graphs/active/data-client-1/private"
-        self.status_file.with_name("subvolumes").mkdir(parents=True)
-        self.status_file.with_name("type").write_text("protocol/client")
-        self.status_file.write_text("connected = 1\n")
-        self.log_file = folder / "log"
-        self.log_file.touch()
-        self.job = job
-        self._client = import_module("nascluster_node.volume_mount").VolumeMount(folder, self.log_file)
-
-    @contextmanager
-    def mounted(self, volume, snapshot="", *, writable=False):
-        top = os.open(self.saved if snapshot else self.volume, os.O_RDONLY)
-        try:
-            yield import_module("restore_mounts").Mount(top, volume, self._client)
-        finally:
-            os.close(top)
-
-    def ask(self, command: str, **arguments) -> dict:
-        defaults = dict(volume="data", target="data", job=self.job, point="latest", search="", limit=0)
-        return import_module("restore_main").answer(command, defaults | arguments)
-
-    def restore(self, *paths: str, overwrite=False, meanwhile=lambda: None) -> dict:
-        chosen = dict(paths=list(paths), overwrite=overwrite)
-        preview = self.ask("preview", **chosen, directory="", label="then")
-        if "cause" in preview:
-            return preview
-        meanwhile()
-        return preview | self.ask(
-            "restore", **chosen, destinations=preview["destinations"], max_replaced=preview["replaced"]
-        )
-
-    def write(self, path: str) -> Path:
-        file = self.volume / path
-        file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_text("new")
-        return file
 
 
 @pytest.fixture(scope="module")
@@ -91,12 +48,7 @@ def back_up(saved: Path) -> Path:
 
 @pytest.fixture
 def node(request, saved, tmp_path, monkeypatch) -> LocalNode:
-    monkeypatch.syspath_prepend(bundled_path("restore"))
-    monkeypatch.syspath_prepend(bundled_path("node"))
-    monkeypatch.setattr(sys, "dont_write_bytecode", True)
-    local = LocalNode(saved, tmp_path, job="job" if getattr(request, "param", "") == "backup" else "")
-    monkeypatch.setattr("restore_main.mounted", local.mounted)
-    monkeypatch.setattr("restore_main.RUN_DIRECTORY", str(tmp_path))
+    local = local_node(saved, tmp_path, monkeypatch, job="job" if getattr(request, "param", "") == "backup" else "")
     if local.job:
         monkeypatch.setattr("restore_restic.RUNNER", str(request.getfixturevalue("runner")))
     return local
@@ -189,7 +141,7 @@ def test_overwriting_replaces_links_instead_of_following_them(node, tmp_path):
     (folder / "hard").symlink_to(outside / "file")
     os.setxattr(folder, "system.posix_acl_access", ACL)
     before = describe(outside)
-    assert node.restore("team", overwrite=True)["replaced"] == 2
+    assert node.restore("team", overwrite=True, earlier_permissions=True)["replaced"] == 2
     restored = describe(folder)
     assert restored.pop("added")
     assert restored == describe(node.saved / "team/odd")
@@ -325,3 +277,28 @@ def test_a_size_limit_is_noticed_before_anything_is_copied(node, monkeypatch):
     for result in (node.restore("team/odd"), node.restore("", overwrite=True)):
         assert (result["cause"], result["subject"]) == ("size-limit", "team")
     assert os.listdir(node.volume) == ["team"]
+
+
+@pytest.mark.parametrize("has_snapshot", [False, True])
+def test_replaced_content_is_kept_unless_a_snapshot_has_it(node, monkeypatch, has_snapshot):
+    node.restore("team")
+    folder = node.volume / "team/odd"
+    names = set(os.listdir(folder))
+    disguised = folder / "a1xy.txt"
+    disguised.write_text("x" * disguised.stat().st_size)
+    shutil.copystat(node.saved / "team/odd/a1xy.txt", disguised)
+    program = import_module("restore_main")
+    verify = program.Manifest.verify
+    edited = folder / "a b "
+
+    def edit_meanwhile(manifest, top):
+        time.sleep(0.05)  # The clock of the file system is coarse.
+        edited.write_text("typed during the restore")
+        verify(manifest, top)
+
+    monkeypatch.setattr(program.Manifest, "verify", edit_meanwhile)
+    result = node.restore("team", overwrite=True, kept_label="old", has_snapshot=has_snapshot)
+    kept = {"a b  (old)"} if has_snapshot else {"a b  (old)", "a1xy (old).txt"}
+    assert (set(os.listdir(folder)) - names, result["kept"]) == (kept, len(kept))
+    assert (folder / "a b  (old)").read_text() == "typed during the restore"
+    assert (edited.read_text(), disguised.read_text()) == (ascii("a b "), ascii("a1xy.txt"))

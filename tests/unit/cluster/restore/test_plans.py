@@ -23,17 +23,29 @@ from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.script import to_script
 from nasclustergui.core.text import elide_scripts
 from tests.plans.file_restore import examples
-from tests.support.restore_scenes import BACKUP, INACTIVE, PREVIEW, SHARE, SNAPSHOT
+from tests.support.restore_scenes import BACKUP, INACTIVE, OVERWRITING, PREVIEW, SHARE, SNAPSHOT
 
 
 def test_only_overwriting_is_destructive_and_it_names_the_files():
     beside, overwriting = examples()
     assert (beside.risk, overwriting.risk) == (Risk.SAFE, Risk.DESTRUCTIVE)
     text = "\n".join(plan_lines(overwriting))
-    assert "2 files are overwritten: /web-1.txt and 1 more. 1 has newer changes" in text
+    assert "2 files are overwritten: /web-1.txt and 1 more. Those with other content stay" in text
     assert "/2026\\xff" in text
     assert "import" not in text
     assert not overwriting.steps[0].command.has_secret
+
+
+def test_overwritten_content_is_lost_only_on_request():
+    spec = FileRestoreSpec(SHARE, BACKUP, ("web",), overwrite=True, discards_replaced=True)
+    plan = plan_restore_files(spec, OVERWRITING, "lab")
+    assert "1 has newer changes, which are lost" in "\n".join(plan_lines(plan))
+    assert json.loads(plan.steps[0].command.argv[-1])["kept_label"] == ""
+
+
+def test_snapshot_of_replaced_files_is_the_last_choice():
+    precaution = replace(SNAPSHOT, id="before-restore_20270131-020000", time=SNAPSHOT.time + 60)
+    assert default_point([precaution, BACKUP]) == BACKUP
 
 
 @pytest.mark.parametrize("missing", [0, 1])

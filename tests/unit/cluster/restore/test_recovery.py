@@ -11,9 +11,20 @@ from nasclustergui.cluster.restore.recovery.model import whole_volume_spec
 from nasclustergui.cluster.restore.recovery.plans import plan_recovery
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
+from nasclustergui.core.snapshot_schedules import SchedulePeriod, SnapshotSchedule
+from nasclustergui.subsystems.gluster.snapshots.model import SnapshotConfig, SnapshotInventory
+from nasclustergui.subsystems.gluster.snapshots.plans.precaution import SnapshotTarget
+from nasclustergui.subsystems.gluster.snapshots.saved_schedules import (
+    ScheduleTarget,
+    parse_saved_schedules,
+    volume_schedule_steps,
+)
+from nasclustergui.subsystems.gluster.snapshots.schedule_script import SERVICE_TEMPLATE, TIMER_TEMPLATE
 from nasclustergui.subsystems.share.model import LocalGroup, LocalUser
 from nasclustergui.subsystems.share.recovery.owners import owner_steps
 from nasclustergui.subsystems.share.recovery.saved import SavedFile
+from nasclustergui.subsystems.share.recovery.schedules import with_volume_schedules
+from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 from tests.plans import domain
 from tests.plans.recovery import EARLIER_FILES, FILES, NEW_CLUSTER, NT_HASH, facts
 from tests.support import failover_states
@@ -166,3 +177,23 @@ def test_a_failover_share_comes_back_on_glusterfs():
     text = commands(facts(FILES | {SavedFile.REGISTRY: registry}))
     assert "path = /srv/gluster/files/sales" in text
     assert "fileid" not in text
+
+
+def test_schedules_come_back_on_either_kind_of_volume():
+    weekly = SnapshotSchedule("files", SchedulePeriod.WEEKLY, keep=3, hour=2, weekday=5)
+    units = SERVICE_TEMPLATE.format(schedule=weekly, peers="uuid") + TIMER_TEMPLATE.format(schedule=weekly)
+    assert parse_saved_schedules(json.dumps([units, "edited"])) == (weekly,)
+    assert parse_saved_schedules("") is None
+    shares = [replace(share(name), directory=name, is_on_failover_volume=True) for name in ("a", "a/inner", "b")]
+    scheduled = with_volume_schedules(shares, [weekly])
+    assert [list(share_schedules(each).values()) for each in scheduled] == [[weekly], [], [weekly]]
+
+    quotas = facts().volumes[0].quotas
+    inventory = SnapshotInventory((), SnapshotConfig(256, 90, auto_delete=False, activate_on_create=True))
+    target = SnapshotTarget(quotas.volume, inventory, (), quotas.state, "lab")
+    steps = volume_schedule_steps("files", ScheduleTarget(target), [replace(weekly, keep=1), weekly]).steps
+    assert steps
+    assert all("Sat *-*-* 02:00:00" in step.command_text and "weekly 3 " in step.command_text for step in steps)
+    assert not volume_schedule_steps("files", ScheduleTarget(target, (weekly.period,)), [weekly]).steps
+    (warning,) = volume_schedule_steps("files", ScheduleTarget(None), [weekly]).consequences
+    assert warning.title == "A snapshot schedule of files is not restored"

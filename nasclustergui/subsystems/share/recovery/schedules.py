@@ -1,0 +1,24 @@
+"""Give the snapshot schedules of a former volume to the shares on a failover volume of that name. No I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from nasclustergui.core.snapshot_schedules import SnapshotSchedule
+from nasclustergui.subsystems.share.model import SmbShare
+from nasclustergui.subsystems.share.subvolumes.parameters import SCHEDULES, format_schedules, subvolume_name
+
+
+def with_volume_schedules(shares: Iterable[SmbShare], schedules: Sequence[SnapshotSchedule]) -> tuple[SmbShare, ...]:
+    """One share of each subvolume gets them."""
+    scheduled: set[tuple[str, str]] = set()
+    result = []
+    for share in shares:
+        own = [schedule for schedule in schedules if schedule.volume == share.volume]
+        subvolume = share.volume, subvolume_name(share)
+        gets_them = bool(own) and share.is_on_failover_volume and subvolume not in scheduled
+        scheduled.add(subvolume)
+        added = {SCHEDULES: format_schedules(own)} if gets_them else {}
+        result.append(replace(share, parameters={**share.parameters, **added}))
+    return tuple(result)
