@@ -327,6 +327,31 @@ def imports():
     return {"unfinished_imports": unfinished, "failed_imports": failed}
 
 
+def unrepaired_imports():
+    """Return the imports, finished or not, whose passes an earlier release has run. It left private folders open."""
+    found = []
+    for directory in map(os.path.dirname, sorted(glob.glob(f"{IMPORTS}/*/copy.json"))):
+        settings = read_json(Path(directory, "settings.json"))
+        if not settings or os.path.exists(f"{directory}/repaired.json"):
+            continue
+        survey = read_json(Path(directory, "survey.json")) or {}
+        paths = [] if "restricted" in survey else survey.get("private_folders", [])
+        if paths or settings["destination"]["has_windows_acls"]:
+            folders = [
+                "/".join(readable_name(name, settings["encoding"]) for name in path.split("/")) for path in paths
+            ]
+            found.append({"share": settings["share"], "folder": settings["folder"], "private_folders": folders})
+    return found
+
+
+def readable_name(name, encoding):
+    raw = name.encode(errors="surrogateescape")
+    try:
+        return raw.decode()
+    except UnicodeDecodeError:
+        return raw.decode(encoding, "replace").replace("\ufffd", "_")
+
+
 def file_checksum(path):
     try:
         info = os.stat(path)
@@ -383,7 +408,7 @@ def config():
     logins = (line for line in read_lines("/etc/passwd") if line and not line.endswith(("/nologin", "/false")))
     data["users_with_shell"] = [line.partition(":")[0] for line in logins]
     data["versioned_volumes"] = volumes_with_previous_versions()
-    data.update(imports())
+    data.update(imports(), unrepaired_imports=unrepaired_imports())
     data["name_services"] = [
         line for line in read_lines("/etc/nsswitch.conf") if line.startswith(("passwd:", "group:"))
     ]

@@ -3,10 +3,15 @@
 from __future__ import annotations
 
 import json
+import os
 import shutil
+import subprocess
+import sys
 from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
+
+import pytest
 
 from nasclustergui.core.codec import from_json_data, to_json_data
 from nasclustergui.machines.programs.catalog import FILE_IMPORT
@@ -18,6 +23,7 @@ from nasclustergui.subsystems.share.file_import.model import (
     ImportSpec,
 )
 from nasclustergui.subsystems.share.file_import.validation import parse_source
+from tests.bench.watched_lab import checkout_of
 from tests.lab.standalone_nas import StandaloneNas
 
 STATE = "/var/lib/nascluster-import/test"
@@ -34,6 +40,16 @@ volume_mount.mount_volume = lambda *arguments, **options: contextlib.nullcontext
 from nascluster_import.main import main
 main()
 """
+
+
+def program_files_of(commit: str) -> dict[str, str]:
+    """Return the program of an earlier commit, for `ImportProgram.install`."""
+    with checkout_of(commit) as folder:
+        if folder is None:
+            pytest.skip("the repository lacks the earlier commit")
+        code = "import json, nasclustergui.machines.programs.catalog as c; print(json.dumps(c.FILE_IMPORT.files()))"
+        environment = os.environ | {"PYTHONPATH": str(folder)}
+        return json.loads(subprocess.check_output([sys.executable, "-Pc", code], env=environment))
 
 
 class ImportProgram:

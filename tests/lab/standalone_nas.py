@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -34,6 +34,21 @@ WINDOWS_ACLS = {
     "reading": "ACL:carol:ALLOWED/OI|CI/READ,ACL:Unix Group\\sales:ALLOWED/OI|CI/CHANGE",
     "denied": "ACL:bob:DENIED/OI|CI/0x00000116,ACL:Unix Group\\clerks:ALLOWED/OI|CI/FULL",
 }
+# The data drive of a Windows PC, with the generic rights that Samba would translate if a client set them
+PC_DRIVE = (
+    "O:BAG:SYD:PAI(A;;FA;;;BA)(A;OICIIO;GA;;;BA)(A;;FA;;;SY)(A;OICIIO;GA;;;SY)"
+    "(A;;0x1301bf;;;AU)(A;OICIIO;SDGXGWGR;;;AU)(A;;0x1200a9;;;BU)(A;OICIIO;GXGR;;;BU)"
+)
+_STORE_ACLS = """
+import os, sys
+from samba import ndr
+from samba.dcerpc import security, xattr
+for path, text in zip(sys.argv[1::2], sys.argv[2::2]):
+    attribute = xattr.NTACL()
+    attribute.version = 1
+    attribute.info = security.descriptor.from_sddl(text, security.dom_sid("S-1-5-21-1-2-3"))
+    os.setxattr(path, "security.NTACL", ndr.ndr_pack(attribute))
+"""
 _ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin", "LANG": "C.UTF-8", "HOME": "/root"}
 _SAMPLE_FILES = """
 mkdir private reading denied posix links
@@ -107,6 +122,11 @@ class StandaloneNas:
 
     def restart_samba(self) -> None:
         self.run("restart-samba")
+
+    def store_windows_acls(self, acls: Mapping[str, str]) -> None:
+        """Give these paths descriptors in SDDL, exactly as they are."""
+        texts = {path: text.replace(";FA;", ";0x1f01ff;") for path, text in acls.items()}  # Samba 4.17 misreads FA.
+        self.run("python3", "-c", _STORE_ACLS, *(word for pair in texts.items() for word in pair))
 
     def add_sample_files(self) -> None:
         self.sh(_SAMPLE_FILES)

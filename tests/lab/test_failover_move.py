@@ -155,6 +155,20 @@ def test_import_continues_after_its_node_was_cut_off(cluster: Lab) -> None:
     run_app(cluster, "share", "import", "finish", share, "--yes")
 
 
+def test_import_knows_the_size_limit(cluster: Lab) -> None:
+    share = "small"
+    run_app(
+        cluster, "share", "create", share, VOLUME, "--purpose=windows", "--admin=alice", "--size-limit=50MiB", "--yes"
+    )
+    n = holder(cluster, VOLUME)
+    COPY_PROGRAMS.add_to(cluster, n)
+    cluster.sh(n, "mkdir -p /var/large && head -c 80M /dev/urandom > /var/large/file")
+    check = run_app(cluster, "share", "import", "create", share, "/var/large", f"--node=node{n}", "--yes")
+    assert "The files may not fit into the share" in check
+    run_app(cluster, "share", "import", "finish", share, "--yes")
+    run_app(cluster, "share", "import", "repair", share, "--yes")
+
+
 def test_size_limit_follows_there_and_back_after_the_old_copy_is_deleted(cluster: Lab) -> None:
     share = "limited"
     run_app(cluster, "share", "create", share, "files", "--size-limit=50MiB", "--yes")

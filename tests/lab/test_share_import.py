@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator
 from typing import Any
 
@@ -9,6 +10,7 @@ import pytest
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.plan import Plan, bullet_list
+from nasclustergui.subsystems.share.file_import.commands import import_directory
 from nasclustergui.subsystems.share.file_import.dialogs.import_files import ImportFilesDialog
 from nasclustergui.subsystems.share.file_import.health import import_status
 from nasclustergui.subsystems.share.file_import.stages import ImportStage, ImportStep
@@ -19,7 +21,8 @@ from tests.lab.cluster import Lab
 from tests.lab.docker_cli import CommandLine, problem_titles
 from tests.lab.procs import wait_until
 from tests.lab.services.shares import MOUNT_POINT, SMB_PASSWORD, VOLUME, wait_for_ctdb
-from tests.lab.standalone_nas import COPY_PROGRAMS, RENAMED, StandaloneNas, running_nas
+from tests.lab.smb_cluster import run_app
+from tests.lab.standalone_nas import COPY_PROGRAMS, PC_DRIVE, RENAMED, StandaloneNas, running_nas
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "disk_mb": 512, "etcd": False, "shares": True}
@@ -65,6 +68,7 @@ def test_office_moves_in_over_ssh(cluster: Lab, run: CommandLine, old: Standalon
     assert old.smbclient(share, "get updated -; put /etc/issue edited") == "first\n"
     old.sh("echo second | tee edited updated two; rm deleted; chmod 750 names")
     run("share import set office --map user:4242=bob --yes")
+    run("share import check office --yes")
     output = run("share import copy office --delete --yes --confirm office", Exit.FAILED)
     assert "do not match" in output
     assert "Files that do not match include edited." in output
@@ -137,6 +141,31 @@ def test_recycle_bin_works_below_a_closed_top_folder(cluster: Lab, run: CommandL
     old.smbclient(share, "del own\\draft", "carol")
     assert old.smbclient(share, "get .recycle-carol\\own\\draft -", "carol") == old.sh("cat /etc/issue")
     run("share import finish closed --yes --confirm closed")
+
+
+def test_upgrade_repairs_an_import_of_an_earlier_release(cluster: Lab, run: CommandLine, old: StandaloneNas) -> None:
+    old.sh("mkdir -p 'PC files/data' 'PC files/$Recycle.Bin'; touch 'PC files/readme'")
+    old.store_windows_acls({"PC files/data": PC_DRIVE})
+    run(f"share create drive {VOLUME} --purpose windows --admin alice --yes")
+    login = f"--password-file {old.directory}/password --node node{NODE}"
+    run(f"share import create drive smb://alice@{old.address}/office/PC%20files {login} --permissions source --yes")
+    run("share import copy drive --yes")
+    run("share import finish drive --yes --confirm drive")
+    assert cluster.exec(1, "ls", f"{MOUNT_POINT}/drive").stdout.split() == ["data", "readme"]
+    title = "The imported permissions of share drive need a repair"
+    assert title not in problem_titles(cluster)
+
+    untranslated = os.getxattr(old.files / "PC files/data", "security.NTACL").hex()
+    cluster.exec(1, "setfattr", "-n", "security.NTACL", "-v", f"0x{untranslated}", f"{MOUNT_POINT}/drive/data")
+    cluster.exec(NODE, "rm", f"{import_directory('drive')}/repaired.json")
+    share = f"//{cluster.address(2)}/drive"
+    assert "ACCESS_DENIED" in old.smbclient(share, "put /etc/issue data\\file; get data\\file -; pwd", "bob")
+    assert title in problem_titles(cluster)
+    upgrade = run_app(cluster, "cluster", "upgrade", "--yes")
+    assert "Repair the imported permissions of share drive" in upgrade
+    assert title not in problem_titles(cluster)
+    assert not any(share_permissions.client_errors(cluster, 2, "drive", "data", "carol").values())
+    run("share import repair drive --yes")
 
 
 def open_import_dialog(app: App, share: str) -> ImportFilesDialog:

@@ -195,7 +195,7 @@ def test_emptied_folder_is_told_from_an_unmounted_one(old: Nas, new: Nas, progra
 
 
 @pytest.mark.parametrize("source", ["root@{}:/srv/data/office", "smb://alice@{}/office"])
-def test_check_names_the_folders_that_would_become_open(old: Nas, program: ImportProgram, source: str) -> None:
+def test_check_names_the_folders_that_stay_private(old: Nas, program: ImportProgram, source: str) -> None:
     old.sh("mkdir -p open/pay/2027 team; touch open/a; chown -R carol:sales open team; chmod -R 700 open/pay")
     old.sh("chmod 770 team")
     program.configure(source=parse_source(source.format(old.address)), permissions=ImportPermissions.SHARE)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import sys
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -15,8 +14,7 @@ import pytest
 from nasclustergui.machines.programs.catalog import FILE_IMPORT
 from nasclustergui.subsystems.share.file_import.model import ImportDestination, ImportPermissions
 from nasclustergui.subsystems.share.file_import.validation import parse_source
-from tests.bench.watched_lab import checkout_of
-from tests.lab.import_program import STATE, ImportProgram
+from tests.lab.import_program import STATE, ImportProgram, program_files_of
 from tests.lab.procs import wait_until
 from tests.lab.requirements import require_lab
 from tests.lab.roots import NodeOS
@@ -234,6 +232,7 @@ def test_file_arrives_without_a_stream_that_is_too_large(old: Nas, new: Nas, pro
         program.configure(excludes=(".streams",))
         assert program.findings("copy")["file"] == "stream-left-out"
     assert details(program, "copy")["file"] == "fork"
+    assert not program.status().runs[-1].is_complete
     assert new.smbclient(f"//{new.address}/office", "get file -; get file:note -") == "1\n" + old.sh("cat /etc/issue")
 
 
@@ -370,12 +369,7 @@ def test_large_file_outlasts_a_restart_and_continues_in_the_next_pass(
 
 @pytest.mark.parametrize("address", [f"smb://alice@{OLD_ADDRESS}/office", f"root@{OLD_ADDRESS}:/srv/data/office"])
 def test_import_of_an_earlier_release_is_finished(old: Nas, new: Nas, program: ImportProgram, address: str) -> None:
-    with checkout_of(RCLONE_COMMIT) as folder:
-        if folder is None:
-            pytest.skip("the repository lacks the earlier commit")
-        code = "import json, nasclustergui.machines.programs.catalog as c; print(json.dumps(c.FILE_IMPORT.files()))"
-        environment = os.environ | {"PYTHONPATH": str(folder)}
-        earlier_files = json.loads(subprocess.check_output([sys.executable, "-Pc", code], env=environment))
+    earlier_files = program_files_of(RCLONE_COMMIT)
     assert "rclone" in "".join(earlier_files.values())
     is_smb = address.startswith("smb")
     program.install(earlier_files)

@@ -20,8 +20,9 @@ from nasclustergui.subsystems.share.file_import.model import (
     SourceAccount,
     SourceSurvey,
 )
+from nasclustergui.subsystems.share.file_import.repair import plan_repair_import
 from nasclustergui.subsystems.share.file_import.validation import find_destination, parse_source
-from tests.support.shares import OFFICE
+from tests.support.shares import OFFICE, TROUBLES
 
 SPEC = ImportSpec(
     share="sales",
@@ -53,6 +54,7 @@ COPYING = replace(
     seconds_left=95,
     fraction=0.4,
 )
+UNREPAIRED = TROUBLES["The imported permissions of share team need a repair"]
 NO_IMPORT = ImportFacts({"node1": ImportNode("node1", missing_programs=("rsync", "python3-samba"))})
 
 
@@ -76,5 +78,6 @@ def examples() -> Iterator[Plan]:
     yield plans.plan_run_import(
         OFFICE, facts_after(COPIED, LISTED), "sales", ImportRunKind.COPY, "lab", deletions=DELETIONS
     )
+    yield plan_repair_import(UNREPAIRED, "team", "lab")
     yield plans.plan_cancel_import(facts_after(CHECKED, COPYING), "sales", "lab")
     yield plans.plan_finish_import(facts_after(CHECKED, COPIED, VERIFIED), "sales", "lab")

@@ -33,6 +33,7 @@ from nasclustergui.subsystems.share.model import (
     SmbSession,
     SmbShare,
     UnfinishedImport,
+    UnrepairedImport,
     VolumeMount,
 )
 from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
@@ -305,6 +306,9 @@ TROUBLES = {
     ),
     "The import into team is stuck": with_nodes(
         OFFICE, "node2", unfinished_imports=(UnfinishedImport("team", ImportStatus.STUCK),)
+    ),
+    "The imported permissions of share team need a repair": with_nodes(
+        OFFICE, "node2", unrepaired_imports=(UnrepairedImport("team", private_folders=("Pay",)),)
     ),
     "The import into team failed": with_nodes(OFFICE, "node2", failed_imports=(FailedImport("team", "share-full"),)),
     "The timer that empties recycle bins is off": with_nodes(

@@ -291,7 +291,7 @@ FAILOVER_RESCUE = NodeProgram(
 FILE_IMPORT = NodeProgram(
     name="import",
     title=N_("File import"),
-    version=5,
+    version=6,
     own_files=lambda: {
         **_copies(_IMPORT, "share/permissions", "accounts.py"),
         **_copies(_IMPORT, "share_import", "nascluster_import/*.py", "nascluster-import"),

@@ -14,6 +14,7 @@ from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
 from nasclustergui.subsystems.share.domain.actions import membership_reason
 from nasclustergui.subsystems.share.failover.rescue.plans import plan_end_rescue, plan_rescue
 from nasclustergui.subsystems.share.failover.scrub.plans import plan_start_scrub, plan_stop_scrub
+from nasclustergui.subsystems.share.file_import.repair import plan_repair_import
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.move.copy_plans import (
     can_cancel_move,
@@ -179,6 +180,15 @@ def _share_actions() -> list[RowAction]:
             applies_to=lambda share: share.volume,
             unavailable_reason=unavailable_in_recordings,
             keywords="migrate move copy old nas rsync usb",
+        ),
+        RowAction(
+            "repair-import",
+            _("Repair imported permissions…"),
+            "shield-check",
+            plan_repair_import,
+            applies_to=lambda share: share.volume,
+            has_button=False,
+            keywords="windows acl generic rights private",
         ),
         *_move_actions(),
         RowAction(

@@ -15,6 +15,8 @@ from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.desired import CorrectionPlanner
 from nasclustergui.subsystems.share.access.closing import is_open_to_others
 from nasclustergui.subsystems.share.cache_health import caching_mounts, volume_repair_actions
+from nasclustergui.subsystems.share.file_import.health import unrepaired_imports
+from nasclustergui.subsystems.share.file_import.repair import plan_repair_import
 from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.directory import EVERYONE, plan_set_export_owner
@@ -40,6 +42,8 @@ def read_corrections(
             yield partial(plan_allow_programs, state, share.name)
         if share.name in state.outdated_shares:
             yield partial(plan_update_share, state, share.name)
+        if unrepaired_imports(state, share):
+            yield partial(plan_repair_import, state, share.name)
         if is_open_to_others(state, share):  # Closing it rewrites all permissions for good, so it needs a decision.
             title = _("The file modes of share {name} let everyone read").format(name=share.name)
             advice = _("Close it to others on the Shares page, or with “share close-to-others”.")

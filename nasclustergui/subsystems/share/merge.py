@@ -84,6 +84,7 @@ def _build_node(report: NodeReport, names: Mapping[str, str], floating_host: str
         own_announcers=config.own_announcers,
         failed_imports=config.failed_imports,
         unfinished_imports=config.unfinished_imports,
+        unrepaired_imports=config.unrepaired_imports,
         volume_agents=status.volume_agents,
         change_collector=config.change_collector,
         journal_filter=config.journal_filter,

@@ -100,6 +100,15 @@ class UnfinishedImport:
 
 
 @dataclass(frozen=True)
+class UnrepairedImport:
+    """An import of an earlier release. `private_folders` were private at its source, and are relative to `folder`."""
+
+    share: str
+    folder: str = ""
+    private_folders: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
 class FailedImport:
     """An unfinished import whose last pass or verification has failed, with the import program's code for why."""
 
@@ -354,6 +363,7 @@ class ShareNode:
     long_mount_caches: Mapping[str, str] = field(default_factory=dict)
     failed_imports: tuple[FailedImport, ...] = ()
     unfinished_imports: tuple[UnfinishedImport, ...] = ()
+    unrepaired_imports: tuple[UnrepairedImport, ...] = ()
     volume_agents: tuple[VolumeAgent, ...] = ()
 
     @property

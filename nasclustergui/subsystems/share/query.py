@@ -30,7 +30,7 @@ _SCRIPT_ALLOWANCE = 8.0
 _STATUS_PARTS = ("status", "sessions")
 _DOCSTRING = re.compile(r'^ *""".*?"""\n', re.MULTILINE | re.DOTALL)
 _EARLIER_STATUS_DIGESTS = ("f23a91742798f704", "a2e0cf4061c6326f", "520eb7ef0d5cb500", "c0e1ee1a4b94342c")
-_EARLIER_CONFIG_DIGESTS = ("5f174958b904cfcb", "fe27395532b3dc15", "6b15d4e8566039e7")
+_EARLIER_CONFIG_DIGESTS = ("c08b1f8a3cd94dba", "5f174958b904cfcb", "fe27395532b3dc15", "6b15d4e8566039e7")
 
 
 @cache

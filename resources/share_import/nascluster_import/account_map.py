@@ -5,11 +5,12 @@ from __future__ import annotations
 import json
 import sys
 from collections.abc import Iterable, Mapping
+from functools import cache
 from pathlib import Path
 
 from nascluster_node.commands import run_command
 
-from nascluster_import.derived_acl import AclRules, derive_permissions, restricted_sids
+from nascluster_import.derived_acl import AclRules, derive_permissions, restricted_sids, with_passage
 from nascluster_import.model import Cause, Finding, RunFailed, Skipped
 from nascluster_import.permissions import (
     MASK,
@@ -22,12 +23,10 @@ from nascluster_import.permissions import (
     pack_posix,
     unpack_posix,
 )
-from nascluster_import.windows_acl import DENY, WindowsAcl, pack_acl, unpack_acl
+from nascluster_import.windows_acl import DENY, UNIX_GROUP, UNIX_USER, WindowsAcl, pack_acl, unpack_acl
 
 _LOOKUP_SCRIPT = Path(__file__).parent.parent / "accounts.py"
 _PREFIXES = {NAMED_USER: "user:", NAMED_GROUP: "group:"}
-_UNIX_USER = "S-1-22-1-"
-_UNIX_GROUP = "S-1-22-2-"
 _DOMAIN = "S-1-5-21-"
 _BUILTIN = "S-1-5-32-"
 _DOMAIN_USERS = "-513"
@@ -35,13 +34,13 @@ _DOMAIN_USERS = "-513"
 
 def _account_of(sid: str, *, with_builtin: bool) -> str:
     """Return "" for a SID that means the same everywhere, such as Everyone."""
-    if not sid.startswith((_DOMAIN, _UNIX_USER, _UNIX_GROUP)):
+    if not sid.startswith((_DOMAIN, UNIX_USER, UNIX_GROUP)):
         return sid if with_builtin and sid.startswith(_BUILTIN) else ""
-    return sid.replace(_UNIX_USER, "user:").replace(_UNIX_GROUP, "group:")
+    return sid.replace(UNIX_USER, "user:").replace(UNIX_GROUP, "group:")
 
 
 def sid_of_account(account: str) -> str:
-    return account.replace("user:", _UNIX_USER).replace("group:", _UNIX_GROUP)
+    return account.replace("user:", UNIX_USER).replace("group:", UNIX_GROUP)
 
 
 def _domain_of(sid: str) -> str:
@@ -80,6 +79,22 @@ def _names_on_cluster(sids: set[str]) -> dict[str, str]:
     return {sid: f"@{name}" if f"@{name}" in groups else name for sid, name in names.items()}
 
 
+@cache
+def ids_of_sids(sids: frozenset[str]) -> tuple[dict[str, int], dict[str, int]]:
+    """Return the IDs of those that are users of the cluster, and of those that are its groups."""
+    names = _look_up("names", {sid for sid in sids if _account_of(sid, with_builtin=True)})
+    # Samba puts the server's name before that of a local account, and does not say whether it is a group.
+    forms = {form for name in names.values() for form in (name, name.rpartition("\\")[2])}
+    candidates = forms | {f"@{form}" for form in forms}
+    actual_sids = _look_up("sids", candidates)
+    found: dict[str, dict[str, int]] = {"user": {}, "group": {}}
+    for name, account in _look_up("ids", candidates).items():
+        kind, _colon, number = account.partition(":")
+        for sid in sids.intersection((actual_sids.get(name), sid_of_account(account))):
+            found[kind][sid] = int(number)
+    return found["user"], found["group"]
+
+
 class AccountMap:
     """`targets` has the cluster's name for each account of the source, or "" if it is unmapped."""
 
@@ -110,7 +125,7 @@ class AccountMap:
             if account.startswith(f"{kind}:") or (account.startswith("S-") and is_usable):
                 self.targets[account] = name
                 self._numbers[account] = int(number or 0)
-                self._sids[account] = sids.get(name) or (_UNIX_USER if kind == "user" else _UNIX_GROUP) + number
+                self._sids[account] = sids.get(name) or (UNIX_USER if kind == "user" else UNIX_GROUP) + number
                 if number:
                     self._ids_by_sid[kind][self._sids[account]] = int(number)
             elif name and account in self.corrected:
@@ -123,10 +138,11 @@ class AccountMap:
         unnamed = {sid for sid, name in self._names.items() if not name and _domain_of(sid) in self._own_domains}
         return {**self._names, **_names_on_cluster(unnamed)}
 
-    def translate(self, permissions: Permissions) -> Permissions:
+    def translate(self, permissions: Permissions, *, is_folder: bool) -> Permissions:
         """Give root what unmapped accounts own, and drop their entries. Raises Skipped if that lifts a denial."""
         if self._acl_rules:
-            return self._derive_posix(unpack_acl(bytes.fromhex(permissions.windows)), self._acl_rules)
+            derived = self._derive_posix(unpack_acl(bytes.fromhex(permissions.windows)), self._acl_rules)
+            return with_passage(derived) if is_folder and self._acl_rules is AclRules.WINDOWS else derived
         uid = self._numbers.get(f"user:{permissions.uid}", 0)
         gid = self._numbers.get(f"group:{permissions.gid}", 0)
         group_rights = permissions.mode >> 3
@@ -185,6 +201,6 @@ class AccountMap:
                 entries.append(entry._replace(sid=sid))
             elif entry.kind == DENY:
                 self._require_decision(_account_of(entry.sid, with_builtin=bool(self._acl_rules)))
-        owner = self._translate_sid(acl.owner) or f"{_UNIX_USER}0"
-        group = self._translate_sid(acl.group) or f"{_UNIX_GROUP}0"
+        owner = self._translate_sid(acl.owner) or f"{UNIX_USER}0"
+        group = self._translate_sid(acl.group) or f"{UNIX_GROUP}0"
         return acl._replace(owner=owner, group=group, entries=tuple(entries))

@@ -90,6 +90,12 @@ class Changes:
         def observe(parent: Folder, name: str, record: Record) -> None:
             info = parent.look_up(name)
             if info and file_identity(info) == record.identity:
+                try:
+                    if stat.S_ISREG(info.st_mode):
+                        self._run.destination.sync_file(parent, name)
+                except OSError:  # The error is reported only once, so the next pass must copy the file again.
+                    self._run.index.store(record._replace(version="", stamp=read_stamp(parent, name, info)))
+                    raise
                 observed.append(record._replace(stamp=read_stamp(parent, name, info)))
 
         self._run.visit(self._announced, observe)

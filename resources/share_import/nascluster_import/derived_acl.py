@@ -21,16 +21,24 @@ from nascluster_import.permissions import (
     OTHER,
     OWNER,
     OWNING_GROUP,
+    UNDEFINED_ID,
     Permissions,
     PosixEntry,
+    access_entries,
     pack_posix,
+    with_access_entries,
 )
-from nascluster_import.windows_acl import DENY, WindowsAcl, effective_entries, pack_acl
-
-EVERYONE = "S-1-1-0"
-EVERYBODY = frozenset((EVERYONE, "S-1-5-2", "S-1-5-11"))  # With Network and Authenticated Users
-_POSIX_BITS = {4: 0x1, 2: 0x6, 1: 0x20}  # Read or list, write or add, and execute or pass through
-_UNDEFINED_ID = 0xFFFFFFFF
+from nascluster_import.windows_acl import (
+    DENY,
+    EVERYBODY,
+    EVERYONE,
+    LOGGED_IN,
+    WindowsAcl,
+    bits_of_rights,
+    effective_entries,
+    only_for_contents,
+    pack_acl,
+)
 
 
 class AclRules(Enum):
@@ -73,13 +81,35 @@ class _Rights:
                 denied |= entry.rights
             elif entry.kind != DENY and entry.sid in allowing:
                 allowed |= entry.rights & ~denied
-        return sum(bit for bit, rights in _POSIX_BITS.items() if allowed & rights)
+        return bits_of_rights(allowed)
 
 
 def restricted_sids(acl: WindowsAcl, rules: AclRules) -> set[str]:
     """Return those whose entry gives them less than others have, as a mode such as 705 does to the group."""
     rights = _Rights(acl, rules)
     return {sid for sid in rights.allowed_sids if rights.of_others() & ~rights.of_group(sid)}
+
+
+def inheritable_by_everyone(acl: WindowsAcl) -> WindowsAcl:
+    """Let Everyone inherit what Authenticated Users do. In a share without guests, these are the same people.
+
+    Without winbind, that SID has no ID, so Samba would leave it out of the POSIX ACL of a new file.
+    """
+    repeated = {only_for_contents(entry) for entry in acl.entries if entry.sid == EVERYONE}
+    entries = []
+    for entry in acl.entries:
+        entries.append(entry)
+        twin = only_for_contents(entry._replace(sid=EVERYONE))
+        if twin and twin not in repeated and entry.sid in LOGGED_IN and entry.kind != DENY:
+            entries.append(twin)
+            repeated.add(twin)
+    return acl._replace(entries=tuple(entries))
+
+
+def with_passage(folder: Permissions) -> Permissions:
+    """Let those who may list a folder or add to it also enter it. Windows asks for no right to do so."""
+    entries = [entry._replace(rights=entry.rights and entry.rights | 1) for entry in access_entries(folder)]
+    return with_access_entries(folder, entries)
 
 
 def derive_permissions(
@@ -96,7 +126,7 @@ def derive_permissions(
     uid = uids.get(acl.owner, 0)
     gid = gids.get(acl.group, 0)
     group_rights = rights.of_group(acl.group) if acl.group in gids else rights.of_others()
-    masked = [PosixEntry(OWNING_GROUP, group_rights, _UNDEFINED_ID)]
+    masked = [PosixEntry(OWNING_GROUP, group_rights, UNDEFINED_ID)]
     masked += (PosixEntry(NAMED_GROUP, rights.of_group(sid), number) for sid, number in groups.items() if number != gid)
     for number, user in users.items():
         if number != uid:
@@ -113,7 +143,7 @@ def _pack(owner: int, masked: list[PosixEntry], others: int) -> Permissions:
     if len(masked) > 1:
         mask = mask or others  # The kernel ignores an ACL whose mask is empty.
         basic = {OWNER: owner, MASK: mask, OTHER: others}
-        access = pack_posix([*masked, *(PosixEntry(tag, bits, _UNDEFINED_ID) for tag, bits in basic.items())])
+        access = pack_posix([*masked, *(PosixEntry(tag, bits, UNDEFINED_ID) for tag, bits in basic.items())])
     return Permissions(uid=0, gid=0, mode=owner << 6 | mask << 3 | others, access=access)
 
 

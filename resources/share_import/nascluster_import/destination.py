@@ -16,13 +16,16 @@ from typing import Any, NamedTuple
 
 from nascluster_node import failover
 from nascluster_node.commands import CommandError, run_command
+from nascluster_node.failover_limits import read_size_limit
 from nascluster_node.isolation import enter_private_namespace
 from nascluster_node.names import IMPORT_STAGING
 from nascluster_node.volume_mount import IncompleteMount, MountFailed, VolumeMount, mount_volume
 
 from nascluster_import.failover_mount import FailoverMount, require_held
+from nascluster_import.flush import flush_brick_journals
 from nascluster_import.model import Cause, Finding, RunFailed, Settings, Skipped
 from nascluster_import.permissions import Permissions, write_permissions
+from nascluster_import.source_reader import READ_FLAGS
 from nascluster_import.tools import tool_environment
 
 _MOUNTS = Path("/run/nascluster-import")
@@ -96,6 +99,7 @@ class Destination:
         self.directory = os.path.join(self.share_directory, settings.folder).rstrip("/")
         self._staging_parent = staging_parent(settings.destination, settings.folder)
         self.stages_in_top_folder = bool(self.directory) and self._staging_parent == self.directory
+        self._mount_point: str = settings.destination["mount"]
         self._volume = volume
         self._mount = mount
         self._lock = threading.Lock()
@@ -112,6 +116,17 @@ class Destination:
         """Make all changes survive a failover. The index must not record one that could be lost."""
         if isinstance(self._mount, FailoverMount):
             self._mount.sync()
+
+    def sync_file(self, parent: Folder, name: str) -> None:
+        """Save its contents and its name on GlusterFS, where `sync` cannot."""
+        if not isinstance(self._mount, FailoverMount):
+            with opened(name, READ_FLAGS, parent.private) as fd:
+                os.fsync(fd)
+
+    def flush(self) -> None:
+        """Make the changes of folders survive a power cut too, on either kind of volume."""
+        self.sync()
+        flush_brick_journals(self._mount_point)
 
     def sync_folder(self, fd: int) -> None:
         """Like `sync`, for one folder and its entries."""
@@ -151,8 +166,13 @@ class Destination:
         spaces = []
         for path in {"", self.share_directory, self.directory}:
             with suppress(Skipped), open_below(self._volume.live, path) as fd:
-                spaces.append(os.statvfs(fd))
-        return max(0, min(int(each.f_bavail - each.f_blocks * _RESERVE_FRACTION) * each.f_frsize for each in spaces))
+                space = os.statvfs(fd)
+                spaces.append(int(space.f_bavail - space.f_blocks * _RESERVE_FRACTION) * space.f_frsize)
+                # statvfs shows the quotas of GlusterFS, but not those of btrfs.
+                quota = read_size_limit(Path(f"/proc/self/fd/{fd}")) if isinstance(self._mount, FailoverMount) else None
+                if quota and quota.limit:
+                    spaces.append(int(quota.limit * (1 - _RESERVE_FRACTION)) - quota.used)
+        return max(0, min(spaces))
 
     @contextmanager
     def reserve(self, size: int) -> Iterator[None]:

@@ -98,9 +98,10 @@ def check_top_folder(run: Run) -> None:
 
 def require_accepted_parent(run: Run, entry: Entry) -> None:
     """Raise Skipped unless its folders protect it. Many private files are themselves readable by everybody."""
-    if not (entry.path and run.settings.maps_permissions):
-        return
     parent = os.path.dirname(entry.path)
+    is_below_shares_own = not (parent or run.settings.maps_permissions)
+    if not entry.path or is_below_shares_own or run.index.translated_permissions(entry)[0] is None:
+        return
     is_known = run.index.record(parent, FOLDER) or run.index.has_finding(Finding.EXISTING_FOLDER, parent)
     if not is_known or run.index.has_finding(Finding.MORE_OPEN_FOLDER, *path_and_parents(parent)):
         raise Skipped(Finding.NO_FOLDER)

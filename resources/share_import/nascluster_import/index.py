@@ -105,8 +105,8 @@ class Index:
 
     def keep_reported_deletions(self) -> None:
         """Let the next run, and no later one, delete what this run's report shows as deleted at the source."""
-        statement = "INSERT INTO reported_deletions SELECT path FROM findings WHERE kind = ?"
-        self.execute(statement, Finding.DELETED_AT_SOURCE.value)
+        statement = "INSERT OR IGNORE INTO reported_deletions SELECT path FROM findings WHERE kind IN (?, ?)"
+        self.execute(statement, Finding.DELETED_AT_SOURCE.value, Finding.DELETION_NOT_SHOWN.value)
 
     def was_deletion_shown(self, path: bytes) -> bool:
         return bool(self.execute("SELECT 1 FROM shown_deletions WHERE path = ?", path))

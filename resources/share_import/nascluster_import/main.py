@@ -18,10 +18,12 @@ from nascluster_node.files import write_json
 from nascluster_node.names import IMPORT_STAGING
 
 from nascluster_import.metrics import RunDeadline
+from nascluster_import.model import RunFailed, Skipped
 from nascluster_import.progress import Progress
 from nascluster_import.service import STATE, lock_until_exit, notify_started, try_lock
 
 RUN_KINDS = ("check", "copy", "verify")
+REPAIRED = "repaired.json"  # The imports of earlier releases lack it until a plan has repaired them.
 
 
 def main() -> int:
@@ -30,7 +32,9 @@ def main() -> int:
 
         return move.main(sys.argv[2:])
     parser = argparse.ArgumentParser(prog="nascluster-import")
-    parser.add_argument("action", choices=("status", "prepare", *RUN_KINDS, "mark-cancelled", "report", "finish"))
+    parser.add_argument(
+        "action", choices=("status", "prepare", *RUN_KINDS, "mark-cancelled", "report", "finish", "repair")
+    )
     parser.add_argument("id", nargs="?", default="")
     parser.add_argument("--delete", action="store_true", help="copy: delete what the source no longer has")
     parser.add_argument("--only-reported", action="store_true", help="copy: delete only what the last run reported")
@@ -49,6 +53,8 @@ def main() -> int:
         _mark_cancelled(directory)
     elif options.action == "report":
         _print_report(directory / f"{options.of}-report.jsonl", options.limit)
+    elif options.action == "repair":
+        _repair(directory)
     elif options.action == "finish":
         _finish(directory)
     else:
@@ -89,10 +95,25 @@ def _read_status(directory: Path) -> dict[str, Any]:
 def _prepare(directory: Path) -> None:
     if (directory / "settings.json").exists() and not (directory / "finished.json").exists():
         sys.exit("The share has an unfinished import.")
+    awaits_repair = (directory / "copy.json").exists() and not (directory / REPAIRED).exists()
     with suppress(FileNotFoundError):
         shutil.rmtree(directory)
     for folder in (STATE, directory, directory / "credentials"):
         folder.mkdir(mode=0o700, exist_ok=True)
+    if not awaits_repair:
+        write_json(directory / REPAIRED, True)
+
+
+def _repair(directory: Path) -> None:
+    """The request comes on standard input. Another node may have the import's records."""
+    from nascluster_import.repair import repair
+
+    if directory.exists():
+        lock_until_exit(directory)
+    try:
+        repair(directory, json.load(sys.stdin))
+    except (RunFailed, Skipped, OSError) as error:
+        sys.exit(f"The repair has failed: {error}")
 
 
 def _run(directory: Path, options: argparse.Namespace) -> None:

@@ -164,8 +164,9 @@ class MirrorPass:
             mirror_entry.copy_content(folders, name, original, self._count_bytes)
             self._progress.add(files=1)
         with opened(name, READ_FLAGS, folders.target) as fd:
-            if write_metadata(fd, original, attributes) or not is_equal:
-                self._flush(fd)
+            write_metadata(fd, original, attributes)
+            if not self._target.is_failover:  # That is flushed as a whole, which GlusterFS cannot do.
+                os.fsync(fd)  # Also if it is equal, since an interrupted pass may have written it.
         copy = os.lstat(name, dir_fd=folders.target)
         if _version(os.lstat(name, dir_fd=folders.source)) != _version(original) or copy.st_size != original.st_size:
             raise Skipped(Finding.OUTDATED)
@@ -190,13 +191,7 @@ class MirrorPass:
 
     def _finish_folder(self, path: str) -> None:
         with self._reporting(path), self._open(path) as folders:
-            if write_metadata(folders.target, os.fstat(folders.source), read_copied_attributes(folders.source)):
-                self._flush(folders.target)
-
-    def _flush(self, fd: int) -> None:
-        """A failover volume is flushed as a whole, which GlusterFS cannot do."""
-        if not self._target.is_failover:
-            os.fsync(fd)
+            write_metadata(folders.target, os.fstat(folders.source), read_copied_attributes(folders.source))
 
     def _count_bytes(self, count: int) -> None:
         self._check()

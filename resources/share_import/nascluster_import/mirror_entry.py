@@ -51,14 +51,14 @@ def _is_copied(attribute: str) -> bool:
     return attribute in ACL_ATTRIBUTES or (attribute.startswith("user.") and not attribute.startswith("user.glusterfs"))
 
 
-def write_metadata(fd: int, original: os.stat_result, attributes: dict[str, str]) -> bool:
-    """Give a file or folder the original's owner, attributes, mode and times. Return whether any differed."""
+def write_metadata(fd: int, original: os.stat_result, attributes: dict[str, str]) -> None:
+    """Give a file or folder the original's owner, attributes, mode and times, unless it has them."""
     info = os.fstat(fd)
     present = read_copied_attributes(fd)
     has_other_owner = (info.st_uid, info.st_gid) != (original.st_uid, original.st_gid)
     has_other_rights = has_other_owner or info.st_mode != original.st_mode or present != attributes
     if not has_other_rights and info.st_mtime_ns == original.st_mtime_ns:
-        return False
+        return
     if has_other_owner:
         os.chown(fd, original.st_uid, original.st_gid)
     for name in present.keys() - attributes.keys():
@@ -69,7 +69,6 @@ def write_metadata(fd: int, original: os.stat_result, attributes: dict[str, str]
     if has_other_rights:
         os.chmod(fd, stat.S_IMODE(original.st_mode))
     os.utime(fd, ns=(original.st_atime_ns, original.st_mtime_ns))
-    return True
 
 
 def has_equal_content(folders: Folders, name: str, on_block: Callable[[int], None]) -> bool:

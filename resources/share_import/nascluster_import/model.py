@@ -28,6 +28,7 @@ class Cause(Enum):
     SOURCE_FORBIDDEN = "source-forbidden"
     SOURCE_LACKS_PROGRAM = "source-lacks-program"
     SOURCE_HIDES_ACLS = "source-hides-acls"
+    UNSUPPORTED_SAMBA = "unsupported-samba"
     SOURCE_EMPTY = "source-empty"
     SOURCE_UNMOUNTED = "source-unmounted"
     SOURCE_INCOMPLETE = "source-incomplete"
@@ -53,6 +54,8 @@ class Finding(Enum):
     SPECIAL_FILE = "special-file"
     OUTSIDE_LINK = "outside-link"
     LINK_TO_RENAMED = "link-to-renamed"
+    RESTRICTED = "restricted"
+    CLOSED = "closed"
     EXISTING_FOLDER = "existing-folder"
     EXISTING_FILE = "existing-file"
     MORE_OPEN_FOLDER = "more-open-folder"
@@ -99,10 +102,15 @@ class Settings(NamedTuple):
     excludes: list[str]
     encoding: str
     limit_kib: int
+    allows_wider_access: bool = False
 
     @property
     def maps_permissions(self) -> bool:
         return self.permissions == "source"
+
+    @property
+    def reads_permissions(self) -> bool:
+        return self.maps_permissions or not self.allows_wider_access
 
 
 class Entry(NamedTuple):

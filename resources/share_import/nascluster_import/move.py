@@ -20,7 +20,6 @@ from nascluster_node.names import is_internal_name
 from nascluster_node.nested_subvolumes import delete_with_children
 
 from nascluster_import.destination import open_below, opened
-from nascluster_import.failover_mount import FailoverMount
 from nascluster_import.mirror import MirrorPass, Tree
 from nascluster_import.mirror_entry import remove
 from nascluster_import.model import Cause, RunFailed, Skipped
@@ -101,7 +100,7 @@ def _open_tree(place: Place) -> Iterator[Tree]:
     with opened(place.mount, os.O_DIRECTORY) as volume, open_below(volume, place.directory) as top:
         yield Tree(top, is_whole_volume=not place.directory, is_failover=place.is_failover)
         if place.is_failover:
-            FailoverMount(place.volume, top).sync()
+            place.flush(top)
 
 
 def _users_names(tree: Tree) -> list[str]:
@@ -178,6 +177,7 @@ def _copy(directory: Path, share: str, source: Place, target: Place, progress: P
                 progress.begin_phase("copying")
                 mirror = MirrorPass(original, copy, progress, known_stamps=stamps, check=watch.check, is_last=is_last)
                 mirror.run()
+                target.flush(copy.top)
                 watch.check_now()
                 stamps = mirror.stamps
                 replace_file(stamps_file, (f"{stamp}\n" for stamp in stamps))

@@ -12,7 +12,8 @@ from nascluster_node import failover
 from nascluster_node.commands import run_command
 from nascluster_node.mounts import mount_at
 
-from nascluster_import.failover_mount import require_held
+from nascluster_import.failover_mount import FailoverMount, require_held
+from nascluster_import.flush import flush_brick_journals
 from nascluster_import.model import Cause, RunFailed
 from nascluster_import.rsync_source import require_all_files_visible
 
@@ -43,6 +44,13 @@ class Place(NamedTuple):
             raise RunFailed(Cause.SHARE_UNAVAILABLE, f"{self.mount} is not mounted.")
         else:
             require_all_files_visible(self.mount)
+
+    def flush(self, fd: int) -> None:
+        """Make the changes since this folder was opened survive a power cut. On GlusterFS, files need an fsync."""
+        if self.is_failover:
+            FailoverMount(self.volume, fd).sync()
+        else:
+            flush_brick_journals(self.mount)
 
 
 def require_unused_copy(share: str, copy: Place, *stages: str) -> None:
@@ -77,9 +85,9 @@ def disconnect_clients(share: str) -> None:
 
 
 class VolumeWatch:
-    """Notices a volume that hides files for a moment, moves away, or has little room left."""
+    """Notices a volume that hides files for a moment or moves away, and a `target` that has little room left."""
 
-    def __init__(self, source: Place, target: Place) -> None:
+    def __init__(self, source: Place, target: Place | None = None) -> None:
         self._source = source
         self._target = target
         self._error: RunFailed | None = None
@@ -93,6 +101,8 @@ class VolumeWatch:
     def check_now(self) -> None:
         self.check()
         self._source.require_available()
+        if self._target is None:
+            return
         self._target.require_available()
         space = os.statvfs(self._target.mount)
         if space.f_bavail < space.f_blocks * _RESERVE_FRACTION:

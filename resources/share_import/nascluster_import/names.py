@@ -13,7 +13,7 @@ _DEVICE = re.compile(r"^(CON|PRN|AUX|NUL|COM[1-9]|LPT[1-9])(?=\.|\Z)", re.IGNORE
 _MANGLED = re.compile(rb"[0-9A-Z_$-][0-9A-Z]{5}~[0-9A-Z](\.[^. a-z]{1,3})?")
 # Like macOS, leave out the symbols and CJK characters that normalising would replace with similar ones.
 _COMPOSABLE = re.compile("[^\u2126\u212a\u212b\u2000\u2001\u2329\u232a\uf900-\ufaff\U0002f800-\U0002faff]+")
-# The snapshots, recycle bins and indexes of Synology, QNAP, NetApp and Windows
+# The snapshots, recycle bins and indexes of Synology, QNAP, NetApp, Windows, Samba, Linux and macOS
 SYSTEM_FOLDERS = (
     "#snapshot",
     "#recycle",
@@ -26,7 +26,19 @@ SYSTEM_FOLDERS = (
     "$RECYCLE.BIN",
     "System Volume Information",
     "DfsrPrivate",
+    ".recycle",
+    ".recycle-*",
+    ".snapshots",
+    ".Trash-*",
+    ".Trashes",
 )
+
+
+def name_pattern(pattern: str) -> str:
+    """Let that of a system folder match in any case. Windows writes both $RECYCLE.BIN and $Recycle.Bin."""
+    if pattern not in SYSTEM_FOLDERS:
+        return pattern
+    return re.sub("[A-Za-z]", lambda letter: f"[{letter[0].lower()}{letter[0].upper()}]", pattern)
 
 
 def looks_mangled(name: bytes) -> bool:

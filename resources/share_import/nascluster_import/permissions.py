@@ -25,6 +25,7 @@ OWNING_GROUP = 4
 NAMED_GROUP = 8
 MASK = 16
 OTHER = 32
+UNDEFINED_ID = 0xFFFFFFFF
 
 
 class PosixEntry(NamedTuple):
@@ -57,6 +58,23 @@ def pack_posix(entries: Iterable[PosixEntry]) -> str:
     return (struct.pack("<I", 2) + b"".join(struct.pack("<HHI", *entry) for entry in ordered)).hex() if ordered else ""
 
 
+def access_entries(permissions: Permissions) -> list[PosixEntry]:
+    """Return those of the ACL, or else of the mode."""
+    shifts = {OWNER: 6, OWNING_GROUP: 3, OTHER: 0}
+    from_mode = [PosixEntry(tag, permissions.mode >> shift & 7, UNDEFINED_ID) for tag, shift in shifts.items()]
+    return unpack_posix(permissions.access) or from_mode
+
+
+def with_access_entries(permissions: Permissions, entries: list[PosixEntry]) -> Permissions:
+    mode = permissions.mode & ~0o777 | _mode_of(entries)
+    return permissions._replace(mode=mode, access=permissions.access and pack_posix(entries))
+
+
+def _mode_of(entries: list[PosixEntry]) -> int:
+    rights = {entry.tag: entry.rights for entry in entries}
+    return rights[OWNER] << 6 | rights.get(MASK, rights[OWNING_GROUP]) << 3 | rights[OTHER]
+
+
 def build_permissions(uid: int, gid: int, mode: int, attributes: Mapping[str, str]) -> Permissions:
     """Raises Skipped for a Windows ACL that is not understood."""
     windows = attributes.get(WINDOWS_ACL, "")
@@ -77,8 +95,7 @@ def inherit_permissions(parent: Permissions, *, is_folder: bool) -> Permissions:
     """Return the share's own permissions for something new. Samba grants full access to a file only with all of rwx."""
     mode = parent.mode
     if parent.default:
-        rights = {entry.tag: entry.rights for entry in unpack_posix(parent.default)}
-        mode = mode & ~0o777 | rights[OWNER] << 6 | rights.get(MASK, rights[OWNING_GROUP]) << 3 | rights[OTHER]
+        mode = mode & ~0o777 | _mode_of(unpack_posix(parent.default))
     windows = inherit_acl(unpack_acl(bytes.fromhex(parent.windows)), is_folder=is_folder) if parent.windows else None
     return parent._replace(
         mode=mode if is_folder else mode & 0o776,

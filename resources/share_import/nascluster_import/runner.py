@@ -34,7 +34,7 @@ def execute(directory: Path, kind: str, progress: Progress, *, delete: bool, onl
         deletion = Deletion.SHOWN if only_reported else Deletion.ALL
     try:
         stored = json.loads((directory / "settings.json").read_bytes())
-        settings = Settings(*(stored[name] for name in Settings._fields))
+        settings = Settings(**{name: stored[name] for name in Settings._fields if name in stored})
         source_type = SmbSource if settings.source["kind"] == "smb" else RsyncSource
         source = source_type(settings.source, directory / "credentials")
         index = Index(directory / "index.sqlite")
@@ -74,6 +74,8 @@ def _run_pass(run: Run, deletion: Deletion) -> None:
     create_top_folder(run)
     _copy_pending(run)
     run.progress.begin_phase("finishing")
+    if deletion is not Deletion.NONE:
+        run.destination.flush()
     handle_deleted(run, deletion)
     blocked = f"FROM findings WHERE {_BLOCKED} AND path IN (SELECT path FROM listed)"
     # Deleting may have freed their names.
@@ -81,6 +83,7 @@ def _run_pass(run: Run, deletion: Deletion) -> None:
         run.index.execute(f"DELETE {blocked}")
         _copy_pending(run)
     set_folder_times(run)
+    run.destination.flush()
 
 
 def _copy_pending(run: Run) -> None:

@@ -10,8 +10,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import Any, NamedTuple
 
+import samba
 from samba import NTSTATUSError, credentials, ntstatus
 from samba.samba3 import libsmb_samba_cwrapper, libsmb_samba_internal, param
+
+from nascluster_import.model import Cause, RunFailed
 
 READ_DATA = 0x1  # For a folder, the right to list it
 READ_ATTRIBUTES = 0x80
@@ -30,6 +33,7 @@ _HAS_NO_STREAMS = (
     ntstatus.NT_STATUS_NOT_IMPLEMENTED,
     ntstatus.NT_STATUS_NOT_SUPPORTED,
 )
+_KNOWN_RELEASES = [(4, minor) for minor in range(15, 23)]
 _ONLY_FOLDER = 0x1
 _NO_FOLDER = 0x40
 _UNUSED_NAME = "nascluster-lookup"
@@ -58,7 +62,10 @@ def _load_library() -> ctypes.CDLL:
     """Return the library below the binding, for two functions that are the same from Samba 4.15 to 4.22.
 
     The binding of 4.17 shows no streams, creation times or fractions of seconds, and none lists with backup intent.
+    They are private, so calling those of another release could corrupt the memory. Raises RunFailed for that.
     """
+    if tuple(map(int, re.findall(r"\d+", samba.version)[:2])) not in _KNOWN_RELEASES:
+        raise RunFailed(Cause.UNSUPPORTED_SAMBA, f"Samba {samba.version}")
     library = ctypes.CDLL(libsmb_samba_cwrapper.__file__)
     library.cli_set_backup_intent.restype = ctypes.c_bool
     library.cli_set_backup_intent.argtypes = (ctypes.c_void_p, ctypes.c_bool)
@@ -84,7 +91,6 @@ class FileInfo(NamedTuple):
 
     created: int
     mtime: int
-    allocated: int
     size: int
     flags: int
 
@@ -241,8 +247,8 @@ class SmbConnection:
 
     def info(self, handle: int) -> FileInfo:
         answer = self._query(handle, _FILE_INFO, _NETWORK_OPEN)
-        created, written, allocated, size, flags = struct.unpack_from("<Q8xQ8xQQI", answer)
-        return FileInfo(created, written and (written - _UNIX_EPOCH) * 100, allocated, size, flags)
+        created, written, size, flags = struct.unpack_from("<Q8xQ16xQI", answer)
+        return FileInfo(created, written and (written - _UNIX_EPOCH) * 100, size, flags)
 
     def file_id(self, handle: int) -> int:
         """Return the server's counterpart of an inode number, or 0 if it has none."""

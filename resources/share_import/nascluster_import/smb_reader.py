@@ -22,6 +22,7 @@ from samba import NTSTATUSError, ntstatus
 
 from nascluster_import import smb_connection
 from nascluster_import.model import SMB_DIRECTORY_FLAG, Cause, RunFailed
+from nascluster_import.resource_forks import FORK_STREAM, file_of_fork, fork_file_of, pack_header
 from nascluster_import.smb_connection import NOT_FOUND, READ_ACL, READ_ATTRIBUTES, READ_DATA, SmbConnection, status_name
 from nascluster_import.smb_relay import SMB_PORT, relay_to
 
@@ -132,25 +133,34 @@ class Reader:
             return {}
 
     def describe(self, path: str, listed_flags: int, with_acl: bool, most_stream_bytes: int) -> Answer:
-        """A stream that is too large has None for its contents."""
+        """A stream that is too large has None for its contents, and an ACL that may not be read is empty."""
         connection = self._connection
         if listed_flags & _REPARSE_POINT and self._is_link(path):
             return {"error": _LINK}
+        try:
+            answer, sizes = self._read_metadata(path, listed_flags, with_acl)
+        except NTSTATUSError as error:
+            if not (with_acl and error.args[0] == ntstatus.NT_STATUS_ACCESS_DENIED):
+                raise
+            answer, sizes = self._read_metadata(path, listed_flags, with_acl=False)
+        answer["fork_bytes"] = sizes.get(FORK_STREAM, 0)
+        answer["streams"] = dict.fromkeys(sizes)
+        for name, size in sizes.items():
+            if name == FORK_STREAM and size:
+                answer["fork_checksum"] = self.checksum(fork_file_of(path), limit_kib=0, is_fork=True)["checksum"]
+            elif size <= most_stream_bytes:
+                with connection.open(path, READ_DATA, stream=name) as handle:
+                    answer["streams"][name] = b"".join(connection.read(handle, 0, size)).hex()
+        return answer
+
+    def _read_metadata(self, path: str, listed_flags: int, with_acl: bool) -> tuple[Answer, dict[str, int]]:
+        """Return the sizes of its streams too."""
+        connection = self._connection
         with connection.open(path, READ_ATTRIBUTES | (READ_ACL if with_acl else 0)) as handle:
             answer = connection.info(handle)._asdict()
             answer["descriptor"] = connection.security_descriptor(handle).hex() if with_acl else ""
             answer["id"] = connection.file_id(handle) if listed_flags & SMB_DIRECTORY_FLAG else 0
-            sizes = connection.stream_sizes(handle)
-        if listed_flags & SMB_DIRECTORY_FLAG and not with_acl:
-            # The check names private folders, if it may read their ACLs.
-            with suppress(NTSTATUSError), connection.open(path, READ_ACL) as handle:
-                answer["descriptor"] = connection.security_descriptor(handle).hex()
-        answer["streams"] = dict.fromkeys(sizes)
-        for name, size in sizes.items():
-            if size <= most_stream_bytes:
-                with connection.open(path, READ_DATA, stream=name) as handle:
-                    answer["streams"][name] = b"".join(connection.read(handle, 0, size)).hex()
-        return answer
+            return answer, connection.stream_sizes(handle)
 
     def _is_link(self, path: str) -> bool:
         try:
@@ -170,29 +180,39 @@ class Reader:
                 time.sleep(max(0, self._next_read_at - time.monotonic()))
                 self._next_read_at = time.monotonic() + len(block) / (limit_kib * 1024)
 
-    def checksum(self, path: str, limit_kib: int) -> Answer:
-        result = hashlib.sha256()
+    def _read_fork_file(self, path: str, limit_kib: int) -> Iterator[bytes]:
+        with self._connection.open(file_of_fork(path), READ_DATA | READ_ATTRIBUTES, stream=FORK_STREAM) as handle:
+            size = self._connection.info(handle).size
+            yield pack_header(size)
+            yield from self._read(handle, 0, size, limit_kib)
+
+    def _read_file(self, path: str, limit_kib: int) -> Iterator[bytes]:
         with self._connection.open(path, READ_DATA | READ_ATTRIBUTES) as handle:
-            for block in self._read(handle, 0, self._connection.info(handle).size, limit_kib):
-                result.update(block)
+            yield from self._read(handle, 0, self._connection.info(handle).size, limit_kib)
+
+    def checksum(self, path: str, limit_kib: int, is_fork: bool) -> Answer:
+        result = hashlib.sha256()
+        for block in self._read_fork_file(path, limit_kib) if is_fork else self._read_file(path, limit_kib):
+            result.update(block)
         return {"checksum": result.hexdigest()}
 
-    def fetch(self, path: str, size: int, target: str, limit_kib: int) -> Answer:
+    def fetch(self, path: str, size: int, target: str, limit_kib: int, is_fork: bool) -> Answer:
         """Return the size and time that the file has after it was read, or the error of writing `target`."""
         try:
-            with self._connection.open(path, READ_DATA | READ_ATTRIBUTES) as handle:
-                fd = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW, 0o600)
-                try:
-                    self._copy(handle, size, fd, f"{target}.saved", limit_kib)
-                finally:
-                    os.close(fd)
+            with open(os.open(target, os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW, 0o600), "wb") as file:
+                if is_fork:
+                    file.writelines(self._read_fork_file(path, limit_kib))
+                    size = file.truncate()
+                else:
+                    with self._connection.open(path, READ_DATA | READ_ATTRIBUTES) as handle:
+                        self._copy(handle, size, file.fileno(), f"{target}.saved", limit_kib)
             # While a file is open, Samba keeps reporting its old time if it is written to locally or over NFS.
-            with self._connection.open(path, READ_ATTRIBUTES) as handle:
+            with self._connection.open(file_of_fork(path) if is_fork else path, READ_ATTRIBUTES) as handle:
                 info = self._connection.info(handle)
             os.utime(target, ns=(info.mtime, info.mtime), follow_symlinks=False)
         except OSError as error:
             return {"errno": error.errno}
-        return {"size": info.size, "mtime": info.mtime}
+        return {"size": size if is_fork else info.size, "mtime": info.mtime}
 
     def _copy(self, handle: int, size: int, fd: int, checkpoint: str, limit_kib: int) -> None:
         """Leave holes for blocks of zeros. Continue where the checkpoint says that the data has reached the disk."""

@@ -13,7 +13,7 @@ from typing import Any, Union
 from nascluster_node.failover import is_failover_volume
 
 from nascluster_import.account_map import sid_of_account
-from nascluster_import.derived_acl import EVERYONE, AclRules
+from nascluster_import.derived_acl import AclRules
 from nascluster_import.model import (
     FILE,
     FOLDER,
@@ -28,18 +28,19 @@ from nascluster_import.model import (
     storable_time,
 )
 from nascluster_import.permissions import NO_ID, WINDOWS_ACL
+from nascluster_import.resource_forks import FORK_STREAM, HEADER_BYTES, PREFIX, fork_file_of
 from nascluster_import.smb_pool import ReaderPool
 from nascluster_import.source_reader import is_excluded
 from nascluster_import.sources import STREAM_PREFIX, Source, expand_in_parallel
-from nascluster_import.windows_acl import pack_acl, unpack_descriptor
+from nascluster_import.windows_acl import EVERYONE, pack_acl, unpack_descriptor
 
 Item = dict[str, Any]
 _Task = Union[str, list[tuple[str, int]]]  # A folder to list, or paths to describe, with their flags
 _CONNECT_SECONDS = 20
 _PATHS_PER_TASK = 250
-_RESOURCE_FORK = "AFP_Resource:$DATA"  # A share for macOS would not look for it among the streams.
 _ADMINISTRATORS = "S-1-5-32-544"
 _NO_FILE_IDS = (0, 2**64 - 1)
+_HIDDEN = 0x2
 _SPARSE = 0x200
 _KEPT_FLAGS = 0x27 | SMB_DIRECTORY_FLAG | _SPARSE  # With read-only, hidden, system and archive
 # A stream is an extended attribute. Linux limits their names and values, and btrfs limits both together to one node.
@@ -58,12 +59,16 @@ class SmbSource(Source):
         self._readers = ReaderPool({**login, "password": password})
         self._was_reached = False
         self._reads_acls = False
+        self._needs_acls = False
+        self._listed_fork_files: set[str] = set()
+        self._added_fork_files: set[str] = set()  # The source has their contents in a stream.
         self._most_stream_bytes = _MOST_STREAM_BYTES
 
     def adapt_to(self, settings: Settings) -> None:
         if settings.maps_permissions and not settings.destination["has_windows_acls"]:
             raise RunFailed(Cause.ERROR, "The permissions of an SMB source need a share with Windows ACLs.")
-        self._reads_acls = settings.maps_permissions
+        self._reads_acls = settings.reads_permissions
+        self._needs_acls = settings.maps_permissions
         if is_failover_volume(settings.destination["volume"]):
             self._most_stream_bytes = _MOST_STREAM_BYTES_ON_BTRFS
 
@@ -95,6 +100,8 @@ class SmbSource(Source):
         wanted = []
         for name, flags in answer["entries"].items():
             path = os.path.join(folder, name)
+            if name.startswith(PREFIX):
+                self._listed_fork_files.add(path)
             if is_excluded(name, excludes):
                 excluded.append({"path": path, "kind": "excluded"})
             else:
@@ -103,10 +110,27 @@ class SmbSource(Source):
 
     def _describe(self, listed: list[tuple[str, int]]) -> tuple[list[Item], list[_Task]]:
         answers = self._readers.ask("describe", [[*each, self._reads_acls, self._most_stream_bytes] for each in listed])
-        items = [
-            _build_item(path, answer, needs_acl=self._reads_acls) for (path, _flags), answer in zip(listed, answers)
-        ]
+        items = []
+        for (path, _flags), answer in zip(listed, answers):
+            item = _build_item(path, answer, needs_acl=self._needs_acls)
+            items.append(item)
+            if item.get("kind") == FILE and answer["fork_bytes"]:
+                items += self._fork_items(item, answer)
         return items, [item["path"] for item in items if item.get("kind") == FOLDER]
+
+    def _fork_items(self, item: Item, answer: dict[str, Any]) -> Iterator[Item]:
+        """Yield the file for its resource fork. A Samba that lists such a file keeps the fork there."""
+        path = fork_file_of(item["path"])
+        size = HEADER_BYTES + answer["fork_bytes"]
+        if path in self._listed_fork_files:
+            (listed,) = self._readers.ask("describe", [[path, 0, False, 0]])
+            if listed.get("size", 0) < size:
+                item["streams_left_out"].append(FORK_STREAM.removesuffix(":$DATA"))
+            return
+        self._added_fork_files.add(path)
+        fork = {**answer, "size": size, "flags": _HIDDEN, "streams": {}}
+        fork_item = _build_item(path, fork, needs_acl=self._needs_acls)
+        yield {**fork_item, "version": digest(fork_item["version"], answer["fork_checksum"])}
 
     def account_names(self, accounts: list[str]) -> dict[str, str]:
         answers = self._readers.ask("name_account", [[sid_of_account(account)] for account in accounts])
@@ -125,10 +149,11 @@ class SmbSource(Source):
         return digest(os.fsdecode(entry.path)).encode()
 
     def receive(self, entries: list[Entry], directory: str, limit_kib: int) -> dict[bytes, Skipped | OSError]:
-        items = [
-            [os.fsdecode(entry.path), entry.size, f"{directory}/{self.staged_path(entry).decode()}", limit_kib]
-            for entry in entries
-        ]
+        items = []
+        for entry in entries:
+            path = os.fsdecode(entry.path)
+            target = f"{directory}/{self.staged_path(entry).decode()}"
+            items.append([path, entry.size, target, limit_kib, path in self._added_fork_files])
         failures: dict[bytes, Skipped | OSError] = {}
         for entry, answer in zip(entries, self._readers.ask("fetch", items)):
             if "errno" in answer:
@@ -140,7 +165,8 @@ class SmbSource(Source):
         return failures
 
     def checksums(self, paths: list[bytes], limit_kib: int) -> dict[bytes, str]:
-        answers = self._readers.ask("checksum", [[os.fsdecode(path), limit_kib] for path in paths])
+        items = [[path, limit_kib, path in self._added_fork_files] for path in map(os.fsdecode, paths)]
+        answers = self._readers.ask("checksum", items)
         return {path: answer["checksum"] for path, answer in zip(paths, answers) if "checksum" in answer}
 
     def hidden_entries(self, paths: list[bytes]) -> dict[bytes, str]:
@@ -163,7 +189,8 @@ def _build_item(path: str, answer: dict[str, Any], *, needs_acl: bool) -> Item:
         "size": size,
         "mtime": answer["mtime"],
     }
-    item.update(uid=NO_ID, gid=NO_ID, mode=0, used=min(size, answer["allocated"]) if flags & _SPARSE else size)
+    # The allocated size says nothing about holes: a deduplicated or archived file is sparse and has next to none.
+    item.update(uid=NO_ID, gid=NO_ID, mode=0, used=size)
     if answer["id"] not in _NO_FILE_IDS:
         item["link"] = str(answer["id"])
     # The creation time is no part of the version: where Samba has none stored, reading a file can change it.
@@ -173,11 +200,14 @@ def _build_item(path: str, answer: dict[str, Any], *, needs_acl: bool) -> Item:
     item["attributes"] = attributes = {"user.DOSATTRIB": _pack_dos_attributes(flags, answer["created"])}
     item["streams_left_out"] = []
     for name, contents in answer["streams"].items():
-        is_resource_fork = name == _RESOURCE_FORK and contents != ""
-        if contents is None or is_resource_fork or len(f"{STREAM_PREFIX}{name}".encode()) > _MOST_NAME_BYTES:
+        if name == FORK_STREAM and contents is None and item["kind"] == FILE:
+            continue  # It becomes a file of its own.
+        if contents is None or len(f"{STREAM_PREFIX}{name}".encode()) > _MOST_NAME_BYTES:
             item["streams_left_out"].append(name.removesuffix(":$DATA"))
         else:
             attributes[STREAM_PREFIX + name] = contents + "00"  # streams_xattr expects one more byte.
+    if needs_acl and not answer["descriptor"]:
+        return {"path": path, "error": "NT_STATUS_ACCESS_DENIED"}
     if answer["descriptor"]:
         try:
             attributes[WINDOWS_ACL] = _pack_windows_acl(answer["descriptor"])

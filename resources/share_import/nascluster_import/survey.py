@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 from collections import Counter
 from collections.abc import Iterator
+from fnmatch import translate
 from itertools import islice
 from typing import Any
 
@@ -14,11 +16,12 @@ from nascluster_node.files import write_json
 from nascluster_node.names import CLIENT_METADATA, INTERNAL_NAMES
 
 from nascluster_import.account_map import AccountMap, accounts_in
+from nascluster_import.derived_acl import AclRules
 from nascluster_import.index import IS_FOLDER
 from nascluster_import.model import FOLDER, SYMLINK, Cause, Entry, Finding, RunFailed, Skipped, digest, storable_time
-from nascluster_import.names import SYSTEM_FOLDERS, assign_names, looks_mangled
-from nascluster_import.permissions import ACL_ATTRIBUTES, WINDOWS_ACL, Permissions, build_permissions
-from nascluster_import.private_folders import PrivateFolders
+from nascluster_import.names import SYSTEM_FOLDERS, assign_names, looks_mangled, name_pattern
+from nascluster_import.permissions import WINDOWS_ACL, Permissions
+from nascluster_import.restrictions import CLOSED, KeptPermissions, Restrictions, complete_permissions, has_other_acl
 from nascluster_import.run import Run
 from nascluster_import.sources import STREAM_PREFIX
 
@@ -27,6 +30,7 @@ _OTHER_FILE_SYSTEMS_NAMES = (".zfs", "lost+found", ".nascluster-round-trips")  #
 _EXCLUDED_NAMES = [name for name in (*INTERNAL_NAMES, *_OTHER_FILE_SYSTEMS_NAMES) if name != CLIENT_METADATA]
 _LEFT_OUT = {"excluded": Finding.EXCLUDED, "special": Finding.SPECIAL_FILE}
 _INTERNAL_ATTRIBUTES = ("user.SAMBA_PAI", "user.glusterfs", "user.nascluster")  # The first holds the source's IDs.
+_SYSTEM_FOLDER = re.compile("|".join(translate(name_pattern(name)) for name in SYSTEM_FOLDERS))
 MIN_FREE_BYTES = 256 * 1024**2
 
 
@@ -34,10 +38,11 @@ class Survey:
     def __init__(self, run: Run) -> None:
         self._run = run
         self._index = run.index
-        self._features: Counter[str] = Counter()
+        self._features = Counter({Finding.RESTRICTED.value: 0})
         self._accounts: list[dict[str, Any]] = []
         self._system_folders: set[str] = set()
-        self._private_folders = PrivateFolders()
+        self._private_folders: list[str] = []
+        self._acl_rules: AclRules | None = None
         self._mount_point = ""
 
     def take(self) -> None:
@@ -47,13 +52,14 @@ class Survey:
         expected = self._index.fact("mount_point", self._mount_point)
         if self._mount_point != expected:
             raise RunFailed(Cause.SOURCE_UNMOUNTED, expected)
+        if self._run.settings.reads_permissions:
+            self._acl_rules = self._run.source.acl_rules()
         self._list_source()
         if self._run.source.probe() != expected:
             raise RunFailed(Cause.SOURCE_UNMOUNTED, expected)
         if not self._index.execute(f"SELECT 1 FROM listed WHERE NOT {IS_FOLDER} LIMIT 1"):
             raise RunFailed(Cause.SOURCE_EMPTY)
-        if self._run.settings.maps_permissions:
-            self._translate_permissions()
+        self._translate_permissions()
         self._assign_targets()
         self._report_links_to_renamed()
         self.save()
@@ -75,7 +81,7 @@ class Survey:
             "free_bytes": self._run.destination.free_bytes(),
             "accounts": self._accounts,
             "system_folders": sorted(self._system_folders),
-            "private_folders": self._private_folders.names,
+            "private_folders": self._private_folders,
             **self._features,
         }
         write_json(self._run.directory / "survey.json", summary)
@@ -89,7 +95,8 @@ class Survey:
                 raise RunFailed(Cause.SOURCE_OVERLAPS)
 
     def _list_source(self) -> None:
-        items = self._run.source.list_tree(_EXCLUDED_NAMES + self._run.settings.excludes)
+        items = self._run.source.list_tree([*_EXCLUDED_NAMES, *map(name_pattern, self._run.settings.excludes)])
+        restrictions = Restrictions(self._run.settings, self._acl_rules or AclRules.WINDOWS)
         insert = f"INSERT OR IGNORE INTO listed VALUES ({'?, ' * len(Entry._fields)}?, ?)"
         has_records = bool(self._index.execute("SELECT 1 FROM imported LIMIT 1"))
         while chunk := list(islice(items, 1000)):
@@ -102,11 +109,13 @@ class Survey:
                 if b"\0" in path or not {b"", b".", b".."}.isdisjoint(parts):
                     raise RunFailed(Cause.ERROR, f"The source lists the invalid path {path!r}.")
                 with self._run.reporting(path):
-                    rows.append((*self._build_entry(path, item), os.path.dirname(path) if path else None, len(parts)))
+                    entry = self._build_entry(path, item, restrictions)
+                    rows.append((*entry, os.path.dirname(path) if path else None, len(parts)))
             self._index.execute_many(insert, rows)
             if has_records:
                 self._adopt_copies_of_rclone(chunk)
             self._run.progress.add(done_entries=len(chunk))
+        self._private_folders = restrictions.private_folders
 
     def _adopt_copies_of_rclone(self, items: list[dict[str, Any]]) -> None:
         """Earlier releases read SMB with rclone, and knew less about a version. What is unchanged stays imported."""
@@ -119,7 +128,7 @@ class Survey:
             f"UPDATE imported SET version = ? WHERE path = ? AND NOT {IS_FOLDER} AND version = ?", rows
         )
 
-    def _build_entry(self, path: bytes, item: dict[str, Any]) -> Entry:
+    def _build_entry(self, path: bytes, item: dict[str, Any], restrictions: Restrictions) -> Entry:
         if "error" in item:
             raise Skipped(Finding.UNREADABLE, item["error"])
         if item["kind"] in _LEFT_OUT:
@@ -127,14 +136,16 @@ class Survey:
         if item["kind"] == SYMLINK and _leads_outside(item["path"], item["link"]):
             raise Skipped(Finding.OUTSIDE_LINK, item["link"])
         self._note_name(path)
-        if item["kind"] == FOLDER and not self._run.settings.maps_permissions:
-            self._private_folders.examine(path, item)
+        permissions, finding = restrictions.examine(path, item)
+        if finding:
+            self._index.add_finding(path, finding)
+            self._features[finding.value] += 1
         if item.get("streams_left_out"):
             self._index.add_finding(path, Finding.STREAM_LEFT_OUT, ", ".join(item["streams_left_out"]))
         attributes = item.get("attributes", {})
         self._features["with_windows_acls"] += WINDOWS_ACL in attributes
         self._features["with_streams"] += any(name.startswith(STREAM_PREFIX) for name in attributes)
-        self._features["with_other_acls"] += any(map(_is_other_acl, attributes))
+        self._features["with_other_acls"] += has_other_acl(attributes)
         kept = {
             name: value
             for name, value in attributes.items()
@@ -151,37 +162,34 @@ class Survey:
             version=item.get("version") or digest(size, item["mtime"], item.get("ctime"), kept),
             link=os.fsencode(item.get("link", "")),
             attributes=json.dumps(kept),
-            permissions=self._number_permissions(item),
+            permissions=self._number_permissions(permissions),
             is_mount=item.get("is_mount", False),
         )
 
     def _note_name(self, path: bytes) -> None:
         name = os.path.basename(path)
-        if os.fsdecode(name) in SYSTEM_FOLDERS:
-            self._system_folders.add(name.decode())
+        if _SYSTEM_FOLDER.match(os.fsdecode(name)):
+            self._system_folders.add(os.fsdecode(name))
         if self._run.settings.source["kind"] == "smb" and looks_mangled(name):
             self._index.add_finding(path, Finding.MANGLED_NAME)
 
-    def _number_permissions(self, item: dict[str, Any]) -> int:
-        text = ""
-        if self._run.settings.maps_permissions:
-            attributes = item.get("attributes", {})
-            if not self._run.settings.destination["has_windows_acls"]:
-                attributes = {**attributes, WINDOWS_ACL: ""}
-            text = json.dumps(build_permissions(item["uid"], item["gid"], item["mode"], attributes))
+    def _number_permissions(self, permissions: KeptPermissions | None) -> int:
+        text = json.dumps(permissions) if permissions else ""
         while not (rows := self._index.execute("SELECT number FROM permissions WHERE original = ?", text)):
             self._index.execute("INSERT INTO permissions (original) VALUES (?)", text)
         return int(rows[0][0])
 
     def _translate_permissions(self) -> None:
-        query = "SELECT number, original, count(*) FROM listed JOIN permissions ON number = permissions GROUP BY number"
+        kept = "listed JOIN permissions ON number = permissions WHERE original != ''"
+        query = f"SELECT number, original, count(*) FROM {kept} GROUP BY number"
         uses: Counter[str] = Counter()
         for _number, text, count in self._index.stream(query):
-            uses.update(dict.fromkeys(accounts_in(Permissions(*json.loads(text))), count))
+            if original := _parse_permissions(text).original:
+                uses.update(dict.fromkeys(accounts_in(original), count))
         account_map = self._map_accounts(uses)
         for number, text, _count in self._index.stream(query):
             try:
-                translated = account_map.translate(Permissions(*json.loads(text)))
+                translated = self._translate(_parse_permissions(text), account_map)
             except Skipped as reason:
                 for (path,) in self._index.stream(f"SELECT path FROM listed WHERE permissions = {number}"):
                     self._index.add_finding(path, reason.finding, reason.detail)
@@ -190,12 +198,24 @@ class Survey:
                 update = "UPDATE permissions SET translated = ?, rights = ? WHERE number = ?"
                 self._index.execute(update, json.dumps(translated), digest(translated), number)
 
+    def _translate(self, kept: KeptPermissions, account_map: AccountMap) -> Permissions:
+        """With the share's permissions, a denial that cannot be mapped closes a file instead of leaving it out."""
+        settings = self._run.settings
+        try:
+            mapped = account_map.translate(kept.original, is_folder=kept.is_folder) if kept.original else CLOSED
+        except Skipped:
+            if settings.maps_permissions:
+                raise
+            return CLOSED
+        return complete_permissions(mapped, kept, settings.destination)
+
     def _map_accounts(self, uses: Counter[str]) -> AccountMap:
-        known = self._run.source.account_names(sorted(uses))
+        known = self._run.source.account_names(sorted(uses)) if uses else {}
         names = {account: known.get(account, "") for account in sorted(uses)}
         needs_sids = bool(self._features["with_windows_acls"])
-        rules = self._run.source.acl_rules()
-        account_map = AccountMap(names, self._run.settings.account_map, needs_sids=needs_sids, acl_rules=rules)
+        account_map = AccountMap(
+            names, self._run.settings.account_map, needs_sids=needs_sids, acl_rules=self._acl_rules
+        )
         # Otherwise, an outage of a domain controller would take the imported files from their owners.
         expected = set(self._index.fact("mapped", [])) - account_map.corrected
         if lost := [account for account in names if account in expected and not account_map.targets[account]]:
@@ -244,8 +264,9 @@ def _paths_named_by_link(path: bytes, link: bytes) -> Iterator[bytes]:
             yield current
 
 
-def _is_other_acl(attribute: str) -> bool:
-    return attribute.startswith("system.") and "acl" in attribute and attribute not in ACL_ATTRIBUTES
+def _parse_permissions(text: str) -> KeptPermissions:
+    original, *rest = json.loads(text)
+    return KeptPermissions(original and Permissions(*original), *rest)
 
 
 def _leads_outside(path: str, link: str) -> bool:

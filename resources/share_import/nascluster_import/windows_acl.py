@@ -2,15 +2,33 @@
 
 from __future__ import annotations
 
+import operator
 import struct
+from functools import reduce
 from typing import NamedTuple
 
+EVERYONE = "S-1-1-0"
+LOGGED_IN = frozenset(("S-1-5-2", "S-1-5-11"))  # Network and Authenticated Users
+EVERYBODY = LOGGED_IN | {EVERYONE}
+UNIX_USER = "S-1-22-1-"
+UNIX_GROUP = "S-1-22-2-"
+ALLOW = 0
 DENY = 1
+READ = 0x1  # Or list
+WRITE = 0x6  # Or add
+TRAVERSE = 0x20  # Or execute
+DELETE = 0x10040  # Itself, or what it contains
+FULL_CONTROL = 0x1F01FF
+_POSIX_BITS = {4: READ, 2: WRITE, 1: TRAVERSE}
+_RIGHTS_OF_BITS = {4: 0x120089, 2: 0x130156, 1: 0x1200A0}
+# Read, write, execute and all. Windows translates them when an entry is inherited, Samba only when a client sets it.
+_GENERIC_RIGHTS = {0x80000000: 0x120089, 0x40000000: 0x120116, 0x20000000: 0x1200A0, 0x10000000: FULL_CONTROL}
 _FILES = 1
 _FOLDERS = 2
 _NO_PROPAGATE = 4
 _INHERIT_ONLY = 8
 _INHERITED = 16
+FOR_CONTENTS = _FILES | _FOLDERS | _INHERIT_ONLY
 _SELF_RELATIVE_WITH_DACL = 0x8004
 _AUTO_INHERITED = 0x400
 _PROTECTED = 0x1000
@@ -34,19 +52,38 @@ class WindowsAcl(NamedTuple):
     entries: tuple[WindowsEntry, ...]
 
 
-_OPEN_TO_EVERYONE = (WindowsEntry(kind=0, flags=0, rights=0x1F01FF, sid="S-1-1-0"),)
+_OPEN_TO_EVERYONE = (WindowsEntry(ALLOW, flags=0, rights=FULL_CONTROL, sid=EVERYONE),)
 
 
-def unpack_acl(data: bytes) -> WindowsAcl:
-    """Raises ValueError. Entries for auditing are left out."""
+def unpack_acl(attribute: bytes) -> WindowsAcl:
+    """Translate generic rights, and leave out the entries for auditing. Raises ValueError."""
+    return _with_specific_rights(unpack_stored_acl(attribute))
+
+
+def unpack_stored_acl(attribute: bytes) -> WindowsAcl:
+    """Raises ValueError."""
+    return unpack_descriptor(attribute, _descriptor_offset(attribute))
+
+
+def _with_specific_rights(acl: WindowsAcl) -> WindowsAcl:
+    entries = (
+        entry._replace(rights=entry.rights & ~sum(_GENERIC_RIGHTS) | _translate(entry.rights, _GENERIC_RIGHTS))
+        for entry in acl.entries
+    )
+    return acl._replace(entries=tuple(entries))
+
+
+def _translate(bits: int, table: dict[int, int]) -> int:
+    return reduce(operator.or_, (rights for bit, rights in table.items() if bits & bit), 0)
+
+
+def _descriptor_offset(attribute: bytes) -> int:
     try:
-        if data[0] == 4:
-            start = (data.index(b"\0", _DESCRIPTION_OFFSET) + 4) // 4 * 4 + _TIME_AND_HASH_BYTES
-        else:
-            start = _DESCRIPTOR_OFFSETS[data[0]]
+        if attribute[0] == 4:
+            return (attribute.index(b"\0", _DESCRIPTION_OFFSET) + 4) // 4 * 4 + _TIME_AND_HASH_BYTES
+        return _DESCRIPTOR_OFFSETS[attribute[0]]
     except LookupError as error:
         raise ValueError("The Windows ACL has an unknown format.") from error
-    return unpack_descriptor(data, start)
 
 
 def unpack_descriptor(data: bytes, start: int = 0) -> WindowsAcl:
@@ -56,8 +93,8 @@ def unpack_descriptor(data: bytes, start: int = 0) -> WindowsAcl:
         if revision != 1:
             raise ValueError("The Windows ACL has an unknown revision.")
         return WindowsAcl(
-            owner=_unpack_sid(data, owner) if owner else "S-1-22-1-0",
-            group=_unpack_sid(data, group) if group else "S-1-22-2-0",
+            owner=_unpack_sid(data, owner) if owner else f"{UNIX_USER}0",
+            group=_unpack_sid(data, group) if group else f"{UNIX_GROUP}0",
             control=control & (_AUTO_INHERITED | _PROTECTED),
             entries=_unpack_entries(data, entries) if entries else _OPEN_TO_EVERYONE,
         )
@@ -91,22 +128,41 @@ def _pack_sid(sid: str) -> bytes:
 
 def pack_acl(acl: WindowsAcl) -> bytes:
     """Return version 1 of the attribute, which Samba accepts without a hash of the POSIX ACL."""
+    return replace_descriptor(struct.pack("<HHI", 1, 1, 0x20000), acl)
+
+
+def replace_descriptor(attribute: bytes, acl: WindowsAcl) -> bytes:
+    """Keep the attribute's version and its hashes, which cover only the POSIX permissions."""
+    prefix = attribute[: _descriptor_offset(attribute)]
     entries = b""
     for entry in acl.entries:
         sid = _pack_sid(entry.sid)
         entries += struct.pack("<BBHI", entry.kind, entry.flags, 8 + len(sid), entry.rights) + sid
     owner = _pack_sid(acl.owner)
     group = _pack_sid(acl.group)
-    start = _DESCRIPTOR_OFFSETS[1] + _HEADER.size
+    start = len(prefix) + _HEADER.size
     control = acl.control | _SELF_RELATIVE_WITH_DACL
-    version = struct.pack("<HHI", 1, 1, 0x20000)
     header = _HEADER.pack(1, control, start, start + len(owner), 0, start + len(owner) + len(group))
-    return version + header + owner + group + struct.pack("<HHI", 2, 8 + len(entries), len(acl.entries)) + entries
+    return prefix + header + owner + group + struct.pack("<HHI", 2, 8 + len(entries), len(acl.entries)) + entries
 
 
 def effective_entries(acl: WindowsAcl) -> list[WindowsEntry]:
     """Return those that apply to the file or folder itself."""
     return [entry for entry in acl.entries if not entry.flags & _INHERIT_ONLY]
+
+
+def only_for_contents(entry: WindowsEntry) -> WindowsEntry | None:
+    """Return the part of an entry that is inherited, if there is one."""
+    return entry._replace(flags=entry.flags | _INHERIT_ONLY) if entry.flags & (_FILES | _FOLDERS) else None
+
+
+def bits_of_rights(rights: int) -> int:
+    """Return the POSIX bits that these rights need."""
+    return sum(bit for bit, needing in _POSIX_BITS.items() if rights & needing)
+
+
+def rights_of_bits(bits: int) -> int:
+    return _translate(bits, _RIGHTS_OF_BITS)
 
 
 def inherit_acl(parent: WindowsAcl, *, is_folder: bool) -> WindowsAcl | None:

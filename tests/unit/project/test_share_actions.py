@@ -37,6 +37,7 @@ ACTIONS = {
     "smb/permissions": ("permissions set", "share_permissions", "failover_features"),
     "smb/effective-access": ("permissions explain", "share_permissions", "failover_features"),
     "smb/import-files": ("share import", "share_import", "failover_move"),
+    "smb/repair-import": ("share import repair", "share_import", "failover_move"),
     "smb/move": ("share move", "failover_move", "failover_move"),
     "smb/cancel-move": ("share move-cancel", *BOTH),
     "smb/delete-copy": ("share move-delete-copy", *BOTH),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from argparse import ArgumentParser, ArgumentTypeError
+from argparse import ArgumentParser, ArgumentTypeError, BooleanOptionalAction
 from functools import partial
 
 from nasclustergui.console.commands import CommandGroup, non_negative_int
@@ -31,8 +31,8 @@ def add_commands(commands: CommandGroup) -> None:
     check = add_plan("check", _("check the source again"), "file_import.cli:check")
     copy = add_plan("copy", _("copy the new and changed files"), "file_import.cli:copy")
     copy.add_argument("--delete", action="store_true", help=_("delete imported files that the source no longer has"))
-    text = _("with --delete and --yes: delete only what the last run has reported, as without --yes")
-    copy.add_argument("--only-reported", action="store_true", help=text)
+    text = _("with --delete: delete only what the last run has reported (default)")
+    copy.add_argument("--only-reported", action=BooleanOptionalAction, default=True, help=text)
     verify = add_plan("verify", _("compare names, sizes and checksums"), "file_import.cli:verify")
     for parser in (create, edit, check, copy, verify):
         parser.add_argument("--no-wait", dest="wait", action="store_false", help=_("return once the run has started"))
@@ -40,6 +40,7 @@ def add_commands(commands: CommandGroup) -> None:
     report = add("report", _("list the files that were renamed, left out or differ"), "file_import.cli:report", share)
     report.add_argument("--of", choices=("check", "copy", "verify"), help=_("the kind of run (default: the latest)"))
     add_plan("finish", _("end an import and delete the source's credentials"), "file_import.cli:finish")
+    add_plan("repair", _("repair the permissions that an earlier release has imported"), "file_import.cli:repair")
 
 
 def _add_settings(parser: ArgumentParser) -> None:
@@ -49,12 +50,14 @@ def _add_settings(parser: ArgumentParser) -> None:
     parser.add_argument("--folder", metavar="PATH", help=_("the path inside the share (default: its top folder)"))
     text = _("whose permissions the files get (default: the source's over SSH, unless the share forces a group)")
     parser.add_argument("--permissions", choices=("source", "share"), help=text)
+    text = _("let files become more open than at the source, instead of keeping their restrictions")
+    parser.add_argument("--allow-wider-access", action=BooleanOptionalAction, help=text)
     text = _("map a user, @group or ID of the source to another name, or to nobody if NEW is empty; repeatable")
     add_list("--map", type=_old_and_new, metavar="OLD=NEW", help=text)
     text = _("leave out files and folders with such a name; repeatable, and replaces the earlier patterns")
     add_list("--exclude", metavar="PATTERN", help=text)
-    text = _("also leave out the snapshots, recycle bins and indexes of NAS appliances and of Windows")
-    parser.add_argument("--exclude-system-folders", action="store_true", help=text)
+    text = _("leave out the source's snapshots, recycle bins and indexes (default)")
+    parser.add_argument("--exclude-system-folders", action=BooleanOptionalAction, help=text)
     parser.add_argument(
         "--encoding", metavar="NAME", help=_("the encoding of names that are not UTF-8 (default: cp1252)")
     )

@@ -37,6 +37,7 @@ from nasclustergui.subsystems.share.file_import.model import (
 )
 from nasclustergui.subsystems.share.file_import.probe import probe_source
 from nasclustergui.subsystems.share.file_import.read import read_import_facts, read_report, read_reported_deletions
+from nasclustergui.subsystems.share.file_import.repair import plan_repair_import
 from nasclustergui.subsystems.share.file_import.texts import (
     finding_notes,
     run_notes,
@@ -102,7 +103,9 @@ def create(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(_("An SMB source needs a user."), hint=_("Add --source-user."), field="user")
     state = read_configured_state(session)
     share = state.require_share(options.name)
-    spec = _with_options(ImportSpec(share.name, source, default_permissions(share, source)), options)
+    spec = _with_options(
+        ImportSpec(share.name, source, default_permissions(share, source), excludes=SYSTEM_FOLDERS), options
+    )
     credentials = _read_credentials(options)
     prompt = LoginPrompt(PromptKind.PASSWORD, _("Password for the source"), source_address(source))
     if source.kind is ImportSourceKind.SMB and not options.password_file and (answer := ask_secret(prompt)):
@@ -138,7 +141,6 @@ def check(session: Session, options: Namespace) -> Exit:
 
 
 def copy(session: Session, options: Namespace) -> Exit:
-    """Where nobody is asked, --delete also deletes what the last run has not reported."""
     if not options.delete:
         return run_plan_command(session, _plan_run(session, options, ImportRunKind.COPY), options)
     state = read_configured_state(session)
@@ -152,7 +154,7 @@ def copy(session: Session, options: Namespace) -> Exit:
         ImportRunKind.COPY,
         session.profile.name,
         deletions=run_query(session, _("Read the imports"), read),
-        only_reported=options.only_reported or not (options.yes or options.dry_run or options.script),
+        only_reported=options.only_reported,
         wait=options.wait,
     )
     return run_plan_command(session, plan, options)
@@ -169,6 +171,11 @@ def cancel(session: Session, options: Namespace) -> Exit:
 
 def finish(session: Session, options: Namespace) -> Exit:
     plan = plans.plan_finish_import(_read_facts(session), options.name, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def repair(session: Session, options: Namespace) -> Exit:
+    plan = plan_repair_import(read_configured_state(session), options.name, session.profile.name)
     return run_plan_command(session, plan, options)
 
 
@@ -207,17 +214,29 @@ def _with_options(spec: ImportSpec, options: Namespace) -> ImportSpec:
     permissions = ImportPermissions(options.permissions or spec.permissions)
     kept_map = spec.account_map if permissions is spec.permissions else {}
     kept_map = {name: target for name, target in kept_map.items() if name not in options.reset_map}
-    excludes = (*(options.exclude or spec.excludes), *(SYSTEM_FOLDERS if options.exclude_system_folders else ()))
+    is_wider = spec.allows_wider_access if options.allow_wider_access is None else options.allow_wider_access
     return replace(
         spec,
         source=_source_with_options(spec.source, options),
         folder=spec.folder if options.folder is None else options.folder,
         permissions=permissions,
         account_map={**kept_map, **dict(options.map)},
-        excludes=tuple(dict.fromkeys(filter(None, excludes))),
+        excludes=_excludes_with_options(spec.excludes, options),
+        allows_wider_access=is_wider,
         encoding=options.encoding or spec.encoding,
         limit_kib=spec.limit_kib if options.bwlimit is None else options.bwlimit,
     )
+
+
+def _excludes_with_options(stored: tuple[str, ...], options: Namespace) -> tuple[str, ...]:
+    """--exclude replaces the patterns other than those of the system folders."""
+    patterns = options.exclude or [pattern for pattern in stored if pattern not in SYSTEM_FOLDERS]
+    if options.exclude_system_folders is None:
+        system_folders = [pattern for pattern in stored if pattern in SYSTEM_FOLDERS]
+    else:
+        system_folders = list(SYSTEM_FOLDERS if options.exclude_system_folders else ())
+    wanted = tuple(dict.fromkeys(filter(None, (*patterns, *system_folders))))
+    return stored if set(wanted) == set(stored) else wanted
 
 
 def _source_with_options(stored: ImportSource, options: Namespace) -> ImportSource:

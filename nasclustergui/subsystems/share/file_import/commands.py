@@ -26,6 +26,10 @@ def import_unit(share: str) -> str:
     return f"nascluster-import-{import_id(share)}.service"
 
 
+def import_resource(share: str, part: str) -> str:
+    return f"import/{import_id(share)}/{part}"
+
+
 def program_command(action: str, share: str, *options: str) -> Command:
     return Command((*PROGRAM, action, import_id(share), *options), timeout=600.0, include_in_recording=False)
 

@@ -1,4 +1,4 @@
-"""The status and the problems of unfinished imports, and the causes of failed runs."""
+"""The status and the problems of imports, and the causes of failed runs."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.subsystems.share.model import ImportStatus, ShareState
+from nasclustergui.subsystems.share.model import ImportStatus, ShareState, SmbShare, UnrepairedImport
 
 
 def import_status(state: ShareState, share: str) -> ImportStatus | None:
@@ -26,7 +26,31 @@ def import_status_text(status: ImportStatus) -> str:
     }[status]
 
 
+def unrepaired_imports(state: ShareState, share: SmbShare) -> dict[str, UnrepairedImport]:
+    """Return the share's imports of earlier releases, by the node that has their records."""
+    records = ((node.name, item) for node in state.nodes for item in node.unrepaired_imports)
+    return {node: item for node, item in records if item.share.lower() == share.name.lower()}
+
+
+def _repair_problems(state: ShareState) -> Iterator[Problem]:
+    for share in state.shares:
+        if records := unrepaired_imports(state, share).values():
+            text = _("People may be unable to open or save their new files.")
+            if any(record.private_folders for record in records):
+                text = _("Folders that were private at the source may be open to all people of the share.")
+            yield Problem(
+                key=f"share/smb/{share.name}/imported-permissions",
+                severity=Severity.WARN,
+                title=_("The imported permissions of share {name} need a repair").format(name=share.name),
+                text=text,
+                advice=(_("Repair them on the Shares page, or run “cluster upgrade”."),),
+                action=Action("share.smb.repair-import", subject=share.name, label=_("Repair imported permissions…")),
+                subject=share.name,
+            )
+
+
 def import_problems(state: ShareState) -> Iterator[Problem]:
+    yield from _repair_problems(state)
     for node in state.nodes:
         stuck = [item.share for item in node.current_imports if item.status is ImportStatus.STUCK]
         for name in stuck:
@@ -106,6 +130,10 @@ def explain_cause(cause: str) -> tuple[str, str]:
         "source-hides-acls": (
             _("The source's Python cannot read ACLs, as on FreeBSD and TrueNAS CORE."),
             _("Import over SMB, or with the share's permissions."),
+        ),
+        "unsupported-samba": (
+            _("This release of the application cannot read SMB with the node's release of Samba."),
+            _("Update the application, or import over SSH."),
         ),
         "source-empty": (_("The source has no files."), mount),
         "source-unmounted": (_("The source is not on the same mount as before."), mount),

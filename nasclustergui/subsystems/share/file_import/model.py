@@ -12,7 +12,7 @@ from nasclustergui.core.secret import Secret
 from nasclustergui.core.stored import stored_as
 
 DEFAULT_ENCODING = "cp1252"
-# The snapshots, recycle bins and indexes of Synology, QNAP, NetApp and Windows
+# The snapshots, recycle bins and indexes of Synology, QNAP, NetApp, Windows, Samba, Linux and macOS
 SYSTEM_FOLDERS = (
     "#snapshot",
     "#recycle",
@@ -25,9 +25,15 @@ SYSTEM_FOLDERS = (
     "$RECYCLE.BIN",
     "System Volume Information",
     "DfsrPrivate",
+    ".recycle",
+    ".recycle-*",
+    ".snapshots",
+    ".Trash-*",
+    ".Trashes",
 )
 SHOWN_DELETIONS = 10
 DELETED_AT_SOURCE = "deleted-at-source"
+REPORTED_DELETIONS = (DELETED_AT_SOURCE, "deletion-not-shown")
 # Any other finding, also one of a later release, means that the share does not match the source.
 HARMLESS_FINDINGS = frozenset(
     {
@@ -37,6 +43,8 @@ HARMLESS_FINDINGS = frozenset(
         "special-file",
         "outside-link",
         "link-to-renamed",
+        "restricted",
+        "closed",
         "existing-folder",
         "existing-file",
         "deleted",
@@ -106,6 +114,7 @@ class ImportDestination:
     has_windows_acls: bool = False
     has_streams: bool = False
     has_user_directories: bool = False
+    admits_guests: bool = False
 
 
 @dataclass(frozen=True)
@@ -118,6 +127,7 @@ class ImportSpec:
         excludes: Shell patterns for the names of files and folders.
         encoding: That of the names that are not valid UTF-8.
         limit_kib: In KiB/s, or 0 for none.
+        allows_wider_access: Whether restrictions are dropped that the chosen permissions do not have.
     """
 
     share: str
@@ -128,6 +138,7 @@ class ImportSpec:
     excludes: tuple[str, ...] = ()
     encoding: str = DEFAULT_ENCODING
     limit_kib: int = 0
+    allows_wider_access: bool = False
     destination: ImportDestination = ImportDestination()
 
 
@@ -144,7 +155,10 @@ class SourceAccount:
 @stored_as(size="bytes")
 @dataclass(frozen=True)
 class SourceSurvey:
-    """What the last listing of the source found. The `with_` fields count files and folders."""
+    """What the last listing of the source found. The `with_` fields count files and folders.
+
+    `restricted` and `closed` count the findings of these names.
+    """
 
     files: int
     folders: int
@@ -157,6 +171,8 @@ class SourceSurvey:
     with_other_acls: int = 0
     private_folders: tuple[str, ...] = ()
     system_folders: tuple[str, ...] = ()
+    restricted: int = 0
+    closed: int = 0
 
 
 @stored_as(size="bytes")
@@ -214,8 +230,9 @@ class ReportedDeletions:
 
     @classmethod
     def of_report(cls, run: ImportRun, findings: Iterable[ImportFinding]) -> ReportedDeletions:
-        paths = [finding.path for finding in findings if finding.kind == DELETED_AT_SOURCE]
-        return cls(run.started_at, run.findings.get(DELETED_AT_SOURCE, 0), tuple(paths[:SHOWN_DELETIONS]))
+        paths = [finding.path for finding in findings if finding.kind in REPORTED_DELETIONS]
+        count = sum(run.findings.get(kind, 0) for kind in REPORTED_DELETIONS)
+        return cls(run.started_at, count, tuple(paths[:SHOWN_DELETIONS]))
 
 
 @dataclass(frozen=True)
@@ -238,6 +255,11 @@ class FileImport:
     @property
     def is_running(self) -> bool:
         return any(run.state is ImportRunState.RUNNING for run in self.runs)
+
+    @property
+    def maps_accounts(self) -> bool:
+        """With the share's permissions, only what keeps its restrictions has accounts."""
+        return self.settings.permissions is ImportPermissions.SOURCE or bool(self.survey and self.survey.accounts)
 
     @property
     def is_checked(self) -> bool:

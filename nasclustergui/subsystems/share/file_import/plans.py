@@ -204,7 +204,7 @@ def plan_cancel_import(facts: ImportFacts, share: str, cluster: str) -> Plan:
         cluster=cluster,
         steps=(stop, *_program_steps(facts.nodes[item.node]), mark),
         undo_text=_("Start it again. What has been copied is kept."),
-        locked_resources=(_resource(share, "cancel"),),
+        locked_resources=(commands.import_resource(share, "cancel"),),
         icon="circle-stop",
         takes_cluster_lock=False,
     )
@@ -236,7 +236,7 @@ def plan_finish_import(facts: ImportFacts, share: str, cluster: str) -> Plan:
         steps=(step,),
         consequences=tuple(consequences),
         confirmation_name=item.settings.share,
-        locked_resources=(_resource(share, "run"),),
+        locked_resources=(commands.import_resource(share, "run"),),
         icon="check",
     )
 
@@ -316,10 +316,6 @@ def _run_step(node: str, share: str, kind: ImportRunKind, *options: str, wait: b
     )
 
 
-def _resource(share: str, part: str) -> str:
-    return f"import/{commands.import_id(share)}/{part}"
-
-
 def _run_plan(title: str, share: str, cluster: str, steps: Iterable[Step], notes: Iterable[Consequence]) -> Plan:
     """A run can take days, so it holds no cluster lock and is not blamed for what else happens meanwhile."""
     return Plan(
@@ -328,7 +324,7 @@ def _run_plan(title: str, share: str, cluster: str, steps: Iterable[Step], notes
         steps=tuple(steps),
         consequences=tuple(notes),
         confirmation_name=share,
-        locked_resources=(_resource(share, "run"),),
+        locked_resources=(commands.import_resource(share, "run"),),
         cancel_effect_text=_("A run that has started continues on the node. To stop it, cancel the import's run."),
         icon="download",
         takes_cluster_lock=False,
@@ -346,7 +342,9 @@ def _pass_consequences(spec: ImportSpec) -> Iterator[Consequence]:
         text = _("So does the destination folder if it is empty. The user lists of the old share are not copied.")
     else:
         title = _("The files get the permissions of the folder that receives them")
-        text = _("Files and folders that are private at the source become as open as that one.")
+        text = _("What is more restricted than the source's top folder keeps its own permissions, mapped by name.")
+        if spec.allows_wider_access:
+            text = _("Files and folders that are private at the source become as open as that one.")
     yield Consequence(Severity.WARN, title, text, access_effect=AccessEffect.WIDENS)
     text = _("The report lists them as conflicts. The source is only read.")
     yield Consequence(Severity.INFO, _("Files that users have changed on the cluster are kept"), text)

@@ -20,7 +20,7 @@ from nasclustergui.machines.scripts import require_tagged_lines, run_revised_scr
 from nasclustergui.remote.node import Node, Nodes, run_checked
 from nasclustergui.subsystems.share.file_import.commands import STATUS_COMMAND, program_command
 from nasclustergui.subsystems.share.file_import.model import (
-    DELETED_AT_SOURCE,
+    REPORTED_DELETIONS,
     SHOWN_DELETIONS,
     FileImport,
     ImportFacts,
@@ -84,5 +84,6 @@ def read_reported_deletions(node: Node, item: FileImport, job: Job) -> ReportedD
     run = item.last_run
     if run is None:
         return ReportedDeletions(listed_at=0.0, count=0, paths=())
-    findings = read_report(node, item, run.kind, job, SHOWN_DELETIONS) if DELETED_AT_SOURCE in run.findings else []
+    has_deletions = any(kind in run.findings for kind in REPORTED_DELETIONS)
+    findings = read_report(node, item, run.kind, job, SHOWN_DELETIONS) if has_deletions else []
     return ReportedDeletions.of_report(run, findings)

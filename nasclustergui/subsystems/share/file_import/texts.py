@@ -55,6 +55,8 @@ def finding_label(kind: str) -> str:
         "special-file": _("Special file, left out"),
         "outside-link": _("Absolute link or link to the outside, left out"),
         "link-to-renamed": _("Link breaks, since its target gets another name"),
+        "restricted": _("Keeps the source's restrictions"),
+        "closed": _("Closed, since its ACL cannot be carried over"),
         "existing-folder": _("Existing folder keeps its permissions"),
         "existing-file": _("Existing file keeps its permissions"),
         "more-open-folder": _("Existing folder may be more open, left out"),
@@ -175,9 +177,7 @@ def summary_rows(item: FileImport) -> Iterator[tuple[str, str]]:
     if survey := item.survey:
         yield _("Files"), f"{format_count(survey.files)} ({format_size(survey.size)})"
         yield _("Space"), _space_text(survey)
-        if mapped := [
-            bool(account.target) for account in survey.accounts if spec.permissions is ImportPermissions.SOURCE
-        ]:
+        if mapped := [bool(account.target) for account in survey.accounts]:
             yield _("Users and groups"), _("All are mapped") if all(mapped) else _("Some are not mapped")
 
 
@@ -229,7 +229,7 @@ def survey_notes(spec: ImportSpec, survey: SourceSurvey | None) -> Iterator[Cons
     if spec.source.kind is ImportSourceKind.SMB:
         text = _("They are not reported either, so import as a user who can read everything.")
         yield Consequence(Severity.INFO, _("Files that the server hides from this user are not copied"), text)
-        if spec.permissions is ImportPermissions.SHARE:
+        if spec.permissions is ImportPermissions.SHARE and spec.allows_wider_access:
             text = _(
                 "Private files and folders become as open as the folder that receives them. "
                 "To keep permissions, import them into a share that was created for Windows ACLs."
@@ -247,20 +247,27 @@ def survey_notes(spec: ImportSpec, survey: SourceSurvey | None) -> Iterator[Cons
     if survey.with_streams and not spec.destination.has_streams:
         text = _("They are copied, but clients see them only if the share has macOS support.")
         yield Consequence(Severity.WARN, _("Some files have alternate data streams"), text)
-    if spec.permissions is ImportPermissions.SHARE:
-        if survey.private_folders:
-            title = _("Private folders become open to the people of this share: {names}")
-            text = _(
-                "To keep them private, leave them out in the settings by their names, without the folders above. "
-                "Then import them into a share that keeps permissions. What a pass has copied is open already, "
-                "and single private files are not named."
-            )
-            names = summarize_names(map(printable, survey.private_folders))
-            yield Consequence(Severity.CRITICAL, title.format(names=names), text)
-        return
+    yield from _permission_notes(spec, survey)
+
+
+def _permission_notes(spec: ImportSpec, survey: SourceSurvey) -> Iterator[Consequence]:
+    widening = _("To drop these restrictions, allow wider access in the settings, or with --allow-wider-access.")
+    if survey.restricted:
+        title = _("Files and folders that keep the source's restrictions: {n}").format(
+            n=format_count(survey.restricted)
+        )
+        names = summarize_names(map(printable, survey.private_folders))
+        folders = _("These folders stay private: {names}.").format(names=names) if survey.private_folders else ""
+        yield Consequence(Severity.WARN, title, join_sentences(folders, _("The import's report lists them."), widening))
+    if survey.closed:
+        title = _("Files and folders whose ACLs cannot be read or stored: {n}").format(n=format_count(survey.closed))
+        text = _("They may be open only to their owners. An import over SMB into a share with Windows ACLs keeps more.")
+        yield Consequence(Severity.WARN, title, join_sentences(text, widening))
     if unmapped := sorted({printable(account.name or account.id) for account in survey.accounts if not account.target}):
         text = _("Their files go to root, and their ACL entries are dropped. Create these accounts, or map them.")
         yield Consequence(Severity.WARN, _("Not mapped: {names}").format(names=summarize_names(unmapped)), text)
+    if not (spec.allows_wider_access and spec.permissions is ImportPermissions.SOURCE):
+        return
     text = _("Only owners, modes and POSIX ACLs are carried over, and these may allow more.")
     if survey.with_windows_acls and not spec.destination.has_windows_acls:
         yield Consequence(Severity.CRITICAL, _("The source has Windows ACLs, which this share does not use"), text)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import posixpath
 import re
 from dataclasses import replace
+from urllib.parse import unquote
 
 from nasclustergui.core.errors import InvalidInput, raise_first_invalid
 from nasclustergui.core.i18n import _
@@ -20,7 +21,7 @@ from nasclustergui.subsystems.share.file_import.model import (
     ImportSpec,
 )
 from nasclustergui.subsystems.share.home_folders.conflicts import has_subvolume_homes
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model import ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.permissions.model import AclKind
 from nasclustergui.subsystems.share.permissions.storage import share_storage, storage_nodes
 
@@ -35,19 +36,31 @@ _UNUSABLE_FOLDER = re.compile(r'[\\:*?"<>|]|[. ](/|$)|(^|/)\.(ctdb|snaps|meta|gl
 
 def parse_source(address: str, user: str = "") -> ImportSource:
     """`user` is for an SMB address that names none. The error never repeats the address, which may hold a password."""
+    is_smb_url = address.strip().strip(_QUOTES).strip().startswith("smb://")
     address = _as_url_or_path(address)
     source = ImportSource(ImportSourceKind.PATH, address)
     if match := _ADDRESS.fullmatch(address):
         kind = ImportSourceKind(match["kind"])
         port = int(match["port"] or _PORTS[kind])
         user = match["user"] or (user.strip().replace("/", "\\") if kind is ImportSourceKind.SMB else "")
-        source = ImportSource(kind, match["path"], host=match["host"].strip("[]"), port=port, user=user)
+        path = match["path"]
+        if is_smb_url:  # As a Mac writes it. In a UNC path, % is an ordinary character.
+            path = _unescape(path)
+            user = _unescape(user).replace(";", "\\") if match["user"] else user
+        source = ImportSource(kind, path, host=match["host"].strip("[]"), port=port, user=user)
     path = posixpath.normpath(source.path)
     has_valid_user = source.kind is not ImportSourceKind.SSH or _SSH_USER.fullmatch(source.user)
-    if not (re.match("/[^/]", path) and address.isprintable() and has_valid_user and source.port < 2**16):
+    if not (re.match("/[^/]", path) and (address + path).isprintable() and has_valid_user and source.port < 2**16):
         text = _("Enter the source as {forms}, without a password.").format(forms=SOURCE_FORMS)
         raise InvalidInput(text, field="source")
     return replace(source, path=path)
+
+
+def _unescape(text: str) -> str:
+    try:
+        return unquote(text, errors="strict")
+    except UnicodeDecodeError:
+        return text
 
 
 def _as_url_or_path(address: str) -> str:
@@ -69,7 +82,9 @@ def source_address(source: ImportSource) -> str:
     if source.kind is ImportSourceKind.PATH:
         return source.path
     user = f"{source.user}@" if source.user else ""
-    return f"{source.kind}://{user}{_server(source)}{source.path}"
+    if source.kind is ImportSourceKind.SMB:
+        return f"smb://{user.replace('%', '%25')}{_server(source)}{source.path.replace('%', '%25')}"
+    return f"ssh://{user}{_server(source)}{source.path}"
 
 
 def address_without_smb_user(source: ImportSource) -> str:
@@ -113,15 +128,22 @@ def import_nodes(state: ShareState, share: SmbShare) -> list[str]:
 
 
 def find_destination(state: ShareState, name: str, node_name: str) -> ImportDestination:
+    """Raises InvalidInput unless the node can import into the share."""
+    destination = describe_destination(state, name, node_name)
+    # The import renames files into place, which btrfs refuses between subvolumes.
+    if has_subvolume_homes(state.require_share(name)):
+        text = _("On a failover volume, files cannot be imported into a share with a limit per user.")
+        raise InvalidInput(text, hint=_("Remove that limit, and set it again after the import."))
+    return destination
+
+
+def describe_destination(state: ShareState, name: str, node_name: str) -> ImportDestination:
     share = state.require_share(name)
     node = state.node(node_name)
     if node is None or node_name not in import_nodes(state, share):
         text = _("{node} cannot reach the files of {name} now.").format(node=node_name, name=share.name)
         hint = move_back_advice(share.volume, node_name) if share.is_on_failover_volume else ""
         raise InvalidInput(text, field="node", hint=hint)
-    if has_subvolume_homes(share):  # The import renames files into place, which btrfs refuses between subvolumes.
-        text = _("On a failover volume, files cannot be imported into a share with a limit per user.")
-        raise InvalidInput(text, hint=_("Remove that limit, and set it again after the import."))
     storage = share_storage(node, share)
     return ImportDestination(
         volume=share.volume,
@@ -130,6 +152,7 @@ def find_destination(state: ShareState, name: str, node_name: str) -> ImportDest
         has_windows_acls=storage.kind is AclKind.WINDOWS,
         has_streams="streams_xattr" in share.vfs_modules,
         has_user_directories=share.has_user_directories,
+        admits_guests=parse_smb_bool(share.parameter_value("guest ok")),
     )
 
 
@@ -150,10 +173,6 @@ def validate_spec(spec: ImportSpec) -> None:
             "permissions": (
                 is_mapped and spec.source.kind is ImportSourceKind.SMB and not spec.destination.has_windows_acls,
                 _("Only a share with Windows ACLs can hold the permissions of an SMB source. Use the share's own."),
-            ),
-            "map": (
-                bool(spec.account_map) and not is_mapped,
-                _("Users and groups are mapped only with the source's permissions (--permissions source)."),
             ),
             "exclude": (
                 any("/" in pattern for pattern in spec.excludes),

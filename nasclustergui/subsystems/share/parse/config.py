@@ -24,6 +24,7 @@ from nasclustergui.subsystems.share.model import (
     ShareDirectory,
     SmbShare,
     UnfinishedImport,
+    UnrepairedImport,
     find_parameter,
     parse_smb_bool,
 )
@@ -117,6 +118,7 @@ class NodeConfig:
     lacks_domain_name_service: bool = False
     failed_imports: tuple[FailedImport, ...] = ()
     unfinished_imports: tuple[UnfinishedImport, ...] = ()
+    unrepaired_imports: tuple[UnrepairedImport, ...] = ()
 
 
 def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
@@ -146,6 +148,10 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
         failed_imports=tuple(FailedImport(**item) for item in data.get("failed_imports", ())),
         unfinished_imports=tuple(
             UnfinishedImport(item["share"], ImportStatus(item["status"])) for item in data.get("unfinished_imports", ())
+        ),
+        unrepaired_imports=tuple(
+            UnrepairedImport(item["share"], item["folder"], tuple(item["private_folders"]))
+            for item in data.get("unrepaired_imports", ())
         ),
         journal_filter=parse_journal_filter(data.get("journal", {})),
         change_collector=ChangeCollector(**data.get("change_collector", {})),

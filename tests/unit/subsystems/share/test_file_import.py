@@ -11,7 +11,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from nasclustergui.cli.arguments import build_parser
 from nasclustergui.core.errors import (
+    AlreadyInEffect,
     CommandTimeout,
     InvalidInput,
     NameTaken,
@@ -26,7 +28,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk
 from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.monitoring.alerts.matchers import alert_labels
-from nasclustergui.subsystems.share.file_import import plans
+from nasclustergui.subsystems.share.file_import import cli, plans
 from nasclustergui.subsystems.share.file_import.health import import_problems, import_status
 from nasclustergui.subsystems.share.file_import.lifecycle import read_import_leave_steps
 from nasclustergui.subsystems.share.file_import.model import (
@@ -36,6 +38,7 @@ from nasclustergui.subsystems.share.file_import.model import (
     ImportRunKind,
     ImportRunState,
 )
+from nasclustergui.subsystems.share.file_import.repair import plan_repair_import
 from nasclustergui.subsystems.share.file_import.stages import ImportStage, ImportStep, current_stage, next_step
 from nasclustergui.subsystems.share.file_import.texts import failure_error, finding_label, finding_notes, survey_notes
 from nasclustergui.subsystems.share.file_import.validation import (
@@ -57,6 +60,7 @@ from tests.plans.share_import import (
     SMB_SPEC,
     SPEC,
     SURVEY,
+    UNREPAIRED,
     VERIFIED,
     facts_after,
     ssh_credentials,
@@ -77,6 +81,8 @@ NODE_MODEL = runpy.run_path(str(bundled_path("share_import", "nascluster_import"
         (r"\\old\sales", "smb://anna@lab.example@old/sales"),
         (r' "\\old.lab\My Files\2027\" ', "smb://anna@lab.example@old.lab/My Files/2027"),
         ("“//old/c$/Bob's”", "smb://anna@lab.example@old/c$/Bob's"),
+        ("smb://LAB;bob@old/Shared%20Files/B%C3%BCro", "smb://LAB\\bob@old/Shared Files/Büro"),
+        (r"\\old\sales\50%20", "smb://anna@lab.example@old/sales/50%2520"),
         ("smb://old/a@b", "smb://anna@lab.example@old/a@b"),
     ],
 )
@@ -92,6 +98,7 @@ def test_source_is_parsed(typed: str, stored: str) -> None:
         "smb://a:hunter2@old/x",
         "ssh://-o@old/x",
         "smb://a@old/",
+        "smb://a@old/x%0Ay",
         r"\\a:hunter2@old\x",
         r"\\old",
         "Z:\\x",
@@ -194,7 +201,7 @@ def test_check_names_what_does_not_fit_or_is_lost() -> None:
     survey = replace(
         SURVEY, system_folders=("@eaDir",), free_bytes=1, with_windows_acls=1, with_streams=1, with_other_acls=1
     )
-    titles = " ".join(note.title for note in survey_notes(SPEC, survey))
+    titles = " ".join(note.title for note in survey_notes(replace(SPEC, allows_wider_access=True), survey))
     assert all(words in titles for words in ("not fit", "streams", "@staff", "Windows ACLs", "NFS 4", "@eaDir"))
 
 
@@ -211,6 +218,23 @@ def test_error_of_an_earlier_release_loses_its_log_prefix() -> None:
 
 def test_system_folders_are_those_of_the_node() -> None:
     assert NODE_NAMES["SYSTEM_FOLDERS"] == SYSTEM_FOLDERS
+
+
+@pytest.mark.parametrize(
+    ("words", "excludes"),
+    [
+        ((), ("*.tmp", *SYSTEM_FOLDERS)),
+        (("--exclude", "*.bak"), ("*.bak", *SYSTEM_FOLDERS)),
+        (("--no-exclude-system-folders",), ("*.tmp",)),
+    ],
+)
+def test_system_folders_stay_excluded_unless_asked_for(words: tuple[str, ...], excludes: tuple[str, ...]) -> None:
+    options = build_parser().parse_args(["share", "import", "set", "sales", *words])
+    assert cli._with_options(replace(SPEC, excludes=("*.tmp", *SYSTEM_FOLDERS)), options).excludes == excludes
+
+
+def test_script_deletes_only_what_was_reported() -> None:
+    assert build_parser().parse_args(["share", "import", "copy", "sales", "--delete", "--yes"]).only_reported
 
 
 def test_only_the_window_keeps_the_permissions_of_an_smb_source_by_default() -> None:
@@ -300,12 +324,26 @@ def test_new_names_are_usable_distinct_and_stable(names: set[bytes]) -> None:
     assert assigned.items() <= NODE_NAMES["assign_names"](names | newcomers, assigned, "cp1252").items()
 
 
-def test_pass_names_the_private_folders_that_it_opens() -> None:
-    survey = replace(SURVEY, private_folders=("Pay", "Staff/Letters"))
+def test_pass_names_what_keeps_its_restrictions() -> None:
+    survey = replace(SURVEY, restricted=3, closed=1, private_folders=("Pay", "Staff/Letters"))
     facts = facts_after(CHECKED, settings=SMB_SPEC, survey=survey)
     plan = plans.plan_run_import(OFFICE, facts, "sales", ImportRunKind.COPY, "lab")
-    (note,) = (note for note in plan.consequences if note.severity is Severity.CRITICAL)
-    assert note.title.endswith("Pay, Staff/Letters")
+    restricted, closed = (note for note in plan.consequences if "--allow-wider-access" in note.text)
+    assert "Pay, Staff/Letters" in restricted.text
+    assert closed.title.endswith(": 1")
+
+
+def test_repair_names_the_folders_that_it_closes_and_ends_the_warning() -> None:
+    plan = plan_repair_import(UNREPAIRED, "team", "lab")
+    (note,) = (note for note in plan.consequences if note.severity is Severity.WARN)
+    assert note.text.endswith("Pay")
+    assert {step.node for step in plan.steps} == {"node2"}
+    assert plan.steps[-1].title.endswith("/repaired.json")
+    with pytest.raises(AlreadyInEffect):
+        plan_repair_import(OFFICE, "team", "lab")
+    running = with_nodes(UNREPAIRED, "node2", unfinished_imports=(UnfinishedImport("team", ImportStatus.RUNNING),))
+    with pytest.raises(InvalidInput, match="is running"):
+        plan_repair_import(running, "team", "lab")
 
 
 def test_pass_with_a_node_off_warns_about_the_recycle_bins() -> None:

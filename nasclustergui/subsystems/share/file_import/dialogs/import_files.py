@@ -25,7 +25,6 @@ from nasclustergui.subsystems.share.file_import.model import (
     ImportCredentials,
     ImportFacts,
     ImportFinding,
-    ImportPermissions,
     ImportRun,
     ImportRunKind,
     ImportRunState,
@@ -252,8 +251,7 @@ class ImportFilesDialog(FormDialog):
         self.tabs.setVisible(item is not None)
         if item is None:
             self.tabs.setCurrentIndex(STATUS_TAB if self._job else SETTINGS_TAB)
-        is_mapped = self._unfinished is not None and self._unfinished.settings.permissions is ImportPermissions.SOURCE
-        self.tabs.setTabVisible(ACCOUNTS_TAB, is_mapped)
+        self.tabs.setTabVisible(ACCOUNTS_TAB, self._unfinished is not None and self._unfinished.maps_accounts)
         self.tabs.setTabVisible(SETTINGS_TAB, self.stage is not ImportStage.FINISHED)
         self.settings.widget.setEnabled(is_idle)
         self.accounts.widget.setEnabled(is_idle)
@@ -296,7 +294,7 @@ class ImportFilesDialog(FormDialog):
             stored = item.settings
             spec = replace(
                 spec,
-                account_map=self.accounts.account_map if spec.permissions is ImportPermissions.SOURCE else {},
+                account_map=self.accounts.account_map if spec.permissions is stored.permissions else {},
                 excludes=stored.excludes if set(spec.excludes) == set(stored.excludes) else spec.excludes,
                 destination=stored.destination,
             )

@@ -54,6 +54,11 @@ class ImportSettingsFields:
         self.skips_system_folders.setChecked(True)
         self.skips_system_folders.setToolTip(_("Leaves out {names}").format(names=", ".join(SYSTEM_FOLDERS)))
         form.revalidate_on_change(self.skips_system_folders)
+        self.allows_wider_access = QCheckBox(_("Allow wider access than at the source"))
+        self.allows_wider_access.setToolTip(
+            _("Files and folders that are private at the source become as open as the folder that receives them.")
+        )
+        form.revalidate_on_change(self.allows_wider_access)
         self.encoding = QLineEdit(DEFAULT_ENCODING)
         self.limit = QSpinBox(maximum=2**31 - 1, singleStep=1024, suffix=" KiB/s")
         self.limit.setSpecialValueText(_("No limit"))
@@ -83,6 +88,7 @@ class ImportSettingsFields:
             side_by_side(user, password),
             side_by_side(folder, permissions),
             side_by_side(node, limit, encoding),
+            self.allows_wider_access,
             self.skips_system_folders,
             excludes,
             FLEXIBLE_SPACE,
@@ -101,6 +107,7 @@ class ImportSettingsFields:
         skipped = SYSTEM_FOLDERS if set(SYSTEM_FOLDERS).issubset(spec.excludes) else ()
         self.skips_system_folders.setChecked(bool(skipped))
         self.excludes.set_lines(pattern for pattern in spec.excludes if pattern not in skipped)
+        self.allows_wider_access.setChecked(spec.allows_wider_access)
         self.encoding.setText(spec.encoding)
         self.limit.setValue(min(spec.limit_kib, self.limit.maximum()))
         self._clear_credentials(placeholder=_("Unchanged"))
@@ -156,6 +163,7 @@ class ImportSettingsFields:
             excludes=tuple(dict.fromkeys((*self.excludes.lines(), *skipped))),
             encoding=self.encoding.text().strip(),
             limit_kib=self.limit.value(),
+            allows_wider_access=self.allows_wider_access.isChecked(),
         )
 
     def credentials(self, kind: ImportSourceKind) -> ImportCredentials:
