@@ -251,8 +251,13 @@ class ImportFilesDialog(FormDialog):
         self.tabs.setVisible(item is not None)
         if item is None:
             self.tabs.setCurrentIndex(STATUS_TAB if self._job else SETTINGS_TAB)
-        self.tabs.setTabVisible(ACCOUNTS_TAB, self._unfinished is not None and self._unfinished.maps_accounts)
-        self.tabs.setTabVisible(SETTINGS_TAB, self.stage is not ImportStage.FINISHED)
+        visible_tabs = {
+            ACCOUNTS_TAB: self._unfinished is not None and self._unfinished.maps_accounts,
+            SETTINGS_TAB: self.stage is not ImportStage.FINISHED,
+        }
+        for tab, is_visible in visible_tabs.items():
+            if self.tabs.isTabVisible(tab) != is_visible:  # A call that changes nothing cancels Qt's pending layout.
+                self.tabs.setTabVisible(tab, is_visible)
         self.settings.widget.setEnabled(is_idle)
         self.accounts.widget.setEnabled(is_idle)
         self.accounts.show_accounts(item.survey.accounts if item and item.survey else ())
