@@ -64,7 +64,8 @@ class VantagePoints:
                 tasks[probe.key] = partial(self._run_in_manager, probe, timeout)
             for vantage in self._vantage_points(probe, thorough=thorough):
                 is_unknown = vantage == WORKSTATION and not self._has_reached(vantage, probe)
-                limit = UNKNOWN_NETWORK_TIMEOUT if is_unknown and not thorough else timeout
+                is_brief = (is_unknown and not thorough) or self._is_locked_out(vantage, probe)
+                limit = UNKNOWN_NETWORK_TIMEOUT if is_brief else timeout
                 batches.setdefault(_Batch(vantage, limit), []).append(probe)
         for batch, members in batches.items():
             tasks[f"probes {batch}"] = partial(self._run_batch, batch, members)

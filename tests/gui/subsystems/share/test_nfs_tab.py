@@ -7,6 +7,7 @@ from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.subsystems.share.nfs.model import UnmanagedExport
+from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.page.page import SharesPage
 from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.support import failover_nfs
@@ -30,6 +31,8 @@ def test_exports_are_listed_and_edited(qtbot: QtBot, output: Path) -> None:
     table.trigger_action("edit")
     assert not table.dialog.review_button.isEnabled()
     table.dialog.read_only.setText("*")
+    assert not table.dialog.review_button.isEnabled()
+    table.dialog.risks.boxes[NfsRisk.LOST_UPDATES].setChecked(True)
     assert table.dialog.plan.rebuild_recipe.args[2] == {"read_only": ("*",)}
     panel = table.dialog.consequences_panel
     qtbot.waitUntil(lambda: panel.height() > 100)
