@@ -58,7 +58,8 @@ def set_up_volumes(lab: Lab) -> None:
         run_app(lab, "failover-volume", "create", volume, "--size=1GB", f"--address={ADDRESS}", "--yes")
     create_user(lab, SMB_USER)
     for volume in VOLUMES:
-        run_app(lab, "share", "create", volume, volume, "--yes")
+        bin_option = "--recycle-bin" if volume == VOLUME else "--no-recycle-bin"
+        run_app(lab, "share", "create", volume, volume, bin_option, "--yes")
 
 
 @contextmanager
