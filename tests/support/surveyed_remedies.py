@@ -58,6 +58,7 @@ from nasclustergui.subsystems.monitoring.alerts.delivery import needs_message_up
 from nasclustergui.subsystems.monitoring.alerts.receivers import sync_receivers_steps
 from nasclustergui.subsystems.monitoring.desired import _smartd_needs, firewall_needs
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
+from nasclustergui.subsystems.share.failover.desired import failover_needs
 from nasclustergui.subsystems.share.setup.model import SambaFacts
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
 from nasclustergui.subsystems.share.subsystem import SHARE
@@ -217,6 +218,8 @@ def _update_cluster(state: ClusterState, _subject: str) -> Plan:
     monitoring = state.state_of(MONITORING)
     needs = (*_smartd_needs(monitoring), *firewall_needs(monitoring, closed_firewalls())) if monitoring else ()
     needs += tuple(node_needs(ceph)) if ceph else ()
+    if shares := state.state_of(SHARE):
+        needs += tuple(failover_needs(shares))
     for node in monitoring.nodes if monitoring else ():
         if needs_message_update(monitoring, node):
             steps = tuple(sync_receivers_steps(monitoring, node, monitoring.receivers))
