@@ -125,7 +125,7 @@ def _offered_to(item: Permissions, folder: Permissions) -> set[Trustee]:
     """Return the folder's intended readers. Others count only if there is no team, and the owners last."""
     rights = folder.content_rights()
     found = readers(rights, owners={0, item.uid, folder.uid})
-    return found - {OTHERS} or found or {trustee for trustee in readers(rights, owners=set()) if trustee[0] == USER}
+    return found - {OTHERS} or found or {trustee for trustee in readers(rights, owners={0}) if trustee[0] == USER}
 
 
 def _reading_sids(aces: list[Ace] | tuple[Ace, ...]) -> set[bytes]:
@@ -147,7 +147,9 @@ def _followed_rights(rights: Rights, change: FolderChange, item: Permissions, *,
     if gains:
         withheld = 0  # Such as the right to write a file that was read-only
         for trustee in _offered_to(item, change.saved):
-            withheld |= before[trustee] & ~rights_of(rights, trustee)
+            # Samba gives the owner no entry of its own.
+            own_rights = item.mode >> 6 if trustee == (USER, item.uid) else rights_of(rights, trustee)
+            withheld |= before[trustee] & ~own_rights
         for trustee, bits in after.items():
             if gained := bits & ~before.get(trustee, 0) & ~withheld:
                 result[trustee] = result.get(trustee, 0) | gained

@@ -159,6 +159,19 @@ for ace in (stored.info if stored.version == 1 else stored.info.sd).dacl.aces:
     return samba_python(code, str(path)).split()
 
 
+def test_files_of_the_only_user_of_a_windows_folder_open_for_the_successor(node):
+    shell(node.saved, "chmod 700 team team/sub team/sub/plan")
+    shell(node.volume, "chmod 700 team; rm -r team/sub")
+    for top, uid in ((node.saved, 2001), (node.volume, 2003)):
+        add_acl_entry(top / "team", (NAMED_USER, 7, uid))
+        set_windows_acl(top / "team", f"(A;OICI;0x1301bf;;;S-1-22-1-{uid})")
+    set_windows_acl(node.saved / "team/sub", "(A;OICI;0x1301bf;;;S-1-22-1-2001)")
+    set_windows_acl(node.saved / "team/sub/plan", "(A;;0x1301bf;;;S-1-22-1-2001)")
+    node.restore("team/sub")
+    for path in (node.volume / "team/sub", node.volume / "team/sub/plan"):
+        assert (who_can("-w", path), read_windows_acl(path)) == ({"alice", "carol"}, ["A:1301bf:2003"])
+
+
 def test_windows_acls_follow_their_folder(node):
     def ace(kind, flags, mask, number):
         return f"({kind};{flags};0x{mask};;;S-1-22-2-{number})"
