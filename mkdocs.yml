@@ -334,6 +334,7 @@ nav:
           - design/credentials.md
           - design/administrators.md
           - design/shares.md
+          - design/recycle-bins.md
           - design/change-log.md
           - design/smb-cluster.md
           - design/share-coherence.md

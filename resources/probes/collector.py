@@ -1,4 +1,4 @@
-# nascluster-probes 8
+# nascluster-probes 9
 """Run the probes in `probes.json`, and write their results to a file that the node exporter reads.
 
 Written by NAS Cluster GUI, which starts it with nascluster-probes.timer.

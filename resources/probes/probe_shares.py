@@ -103,38 +103,6 @@ def can_list(deadline: Deadline, path: str) -> None:
     os.listdir(path)
 
 
-def recycle_bins(deadline: Deadline, path: str, bins: dict[str, list[int]], preparer: str = "") -> None:
-    """Check that each user who can delete files can use a recycle bin. Otherwise Samba deletes them without an error.
-
-    Args:
-        bins: For the name of each bin, its user's ID and then the group IDs.
-        preparer: The program that creates a missing bin when its user connects, if the share has one.
-    """
-
-    def can_write(user: list[int], directory: str) -> bool:
-        deadline.remaining()
-        os.chdir(directory)
-        return user_has_access(user, ".", write=True)
-
-    unusable = []
-    try:
-        for name, user in bins.items():
-            folder = os.path.join(path, name)
-            exists = os.path.lexists(folder)
-            if not exists and os.path.isfile(preparer):
-                continue
-            target = folder if exists else path
-            if os.path.isdir(target) and can_write(user, target):
-                continue
-            if any(can_write(user, directory) for directory in (path, *subdirectories(path))):
-                unusable.append(name)
-    except OSError as error:  # Faults of the directory are left to `access`.
-        raise ProbeFailure(CANNOT_RUN, error.strerror or "") from None
-    if unusable:
-        detail = f"Deleted files are lost, because their user cannot create or write to {', '.join(unusable)}"
-        raise ProbeFailure(PERMISSION, detail)
-
-
 def require_space(usage: os.statvfs_result) -> None:
     if usage.f_flag & os.ST_RDONLY:
         raise ProbeFailure(READ_ONLY)

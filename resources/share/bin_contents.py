@@ -20,7 +20,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 BIN_PREFIX = ".recycle-"
-ANCHOR = ".nascluster-keep"  # See prepare_bin.py
+ANCHOR = ".nascluster-keep"  # Earlier releases have put this folder into bins.
 MAX_DEPTH = 200
 CHANGED_MEANWHILE = (errno.ENOENT, errno.ENOTEMPTY, errno.ESTALE)
 CACHE_DIRECTORY = Path("/run/nascluster-bin-sizes")

@@ -1,4 +1,4 @@
-# nascluster-recycle 4
+# nascluster-recycle 5
 """Delete old files from the recycle bins of the SMB shares that set an age. Written by NAS Cluster GUI.
 
 nascluster-recycle.timer starts this on every CTDB node. The holder of a failover volume cleans its shares, and the
@@ -23,11 +23,11 @@ from pathlib import Path, PurePosixPath
 
 sys.path.insert(0, str(Path(__file__).parent))
 
+from nascluster_bins.model import BIN_PREFIX
 from nascluster_node.commands import CommandError, run_command
 from nascluster_node.failover import MOUNT_ROOT, is_held
 
-BIN_PREFIX = ".recycle-"
-ANCHOR = ".nascluster-keep"  # See prepare_bin.py
+ANCHOR = ".nascluster-keep"  # Earlier releases have put this folder into bins.
 FIRST_SEEN = "trusted.nascluster.recycled"
 DAY_SECONDS = 86400
 MAX_DEPTH = 200

@@ -21,6 +21,7 @@ from pathlib import Path
 
 from nascluster_node import glusterd, mounts
 from nascluster_node.files import read_json
+from nascluster_node.locks import try_to_lock
 from samba_cache import GETDBPATH, ask_ctdb, ctdb_state, pack, run_changed
 from samba_tools import TIMEOUT, read_lines, run, run_all
 
@@ -245,12 +246,31 @@ def change_collector():
     }
 
 
-def smbd_lacks_file(path):
-    """Return whether smbd is known to run without having the file open."""
+def lacks_bin_guard():
+    """Return whether smbd runs, or would start, without the guard of the recycle bins."""
+    if running_smbd() is None:
+        return not os.path.exists("/usr/local/lib/nascluster-recycle/start_smbd.py")
+    try:
+        with open("/run/nascluster-bin-guard.lock") as lock:
+            return try_to_lock(lock, fcntl.LOCK_EX)
+    except OSError:
+        return True
+
+
+def running_smbd():
+    """Return the folder of its main process in /proc, or None."""
     try:
         process = Path("/proc", Path("/run/samba/smbd.pid").read_text().strip())
-        is_smbd = (process / "comm").read_text().startswith("smbd")
-        return is_smbd and os.path.realpath(path) not in map(os.readlink, (process / "fd").iterdir())
+        return process if (process / "comm").read_text().startswith("smbd") else None
+    except OSError:
+        return None
+
+
+def smbd_lacks_file(path):
+    """Return whether smbd is known to run without having the file open."""
+    process = running_smbd()
+    try:
+        return process is not None and os.path.realpath(path) not in map(os.readlink, (process / "fd").iterdir())
     except OSError:
         return False
 
@@ -429,6 +449,7 @@ def config():
         if "nascluster:recycledays" in data["samba"]["registry"]["stdout"]:
             data["recycle_cleaner"] = recycle_cleaner()
         data["change_collector"] = change_collector()
+        data["lacks_bin_guard"] = lacks_bin_guard()
         if "nascluster:announce" in effective["stdout"]:
             data["announcer"] = announcer_states()
             data["own_announcers"] = own_announcers()

@@ -118,16 +118,6 @@ def test_closed_parent_folder_is_reported(cluster: Lab, controller: DomainContro
         assert_status_reports(cluster, f"Only root can enter {MOUNT_POINT}/parent ")
 
 
-def test_unusable_recycle_bin_is_reported(cluster: Lab, controller: DomainController) -> None:
-    top = f"{MOUNT_POINT}/drafts"
-    run_app(cluster, "share", "create", "drafts", VOLUME, "--recycle-bin", "--yes")
-    cluster.exec(1, "install", "-d", "-o", f"LAB\\{MEMBER}", f"{top}/work")
-    with fault(cluster, 1, f"chmod g-w {top}", f"chmod g+w {top}"):
-        assert_status_reports(cluster, "only root can create a bin")
-        cluster.exec(1, "chown", f"LAB\\{OUTSIDER}", top)
-        assert_status_reports(cluster, f"cannot create or write to .recycle-{MEMBER}")
-
-
 def test_first_kerberos_login_has_its_groups(cluster: Lab, controller: DomainController) -> None:
     cluster.exec(1, "install", "-d", "-m", "770", "-g", f"LAB\\{GROUP}", f"{MOUNT_POINT}/team/first-login")
     for n in (1, 2):

@@ -5,10 +5,13 @@ import shlex
 
 import pytest
 
-from nasclustergui.console.exit_codes import Exit
+from nasclustergui.machines.programs.catalog import RECYCLE_BIN_CLEANER
+from nasclustergui.subsystems.share.model import BIN_PREPARER
+from nasclustergui.subsystems.share.smb.bin_parameters import FORMER_FILTERS
 from tests.lab.cluster import Lab
+from tests.lab.deletions import DeletionTrial, Site
 from tests.lab.docker_cli import CommandLine
-from tests.lab.services.shares import MOUNT_POINT
+from tests.lab.services.shares import MOUNT_POINT, wait_for_ctdb
 from tests.lab.smb_cluster import leader, run_app
 from tests.lab.smbtorture import run_test
 from tests.lab.test_shares import ALICE, PUT, SMB_CONF, smb, works
@@ -17,17 +20,23 @@ pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "disk_mb": 300, "etcd": False, "shares": True}
 
 
-def test_bin_that_its_user_cannot_create_is_reported(cluster: Lab) -> None:
+def test_first_bin_starts_the_guard_and_needs_no_write_access(cluster: Lab) -> None:
     run = CommandLine(cluster)
     folder = f"{MOUNT_POINT}/media"
     cluster.sh(1, f"mkdir -m 755 {folder} && install -d -o alice {folder}/films")
-    assert "write to .recycle-alice" in run("share create media files --recycle-bin --yes", Exit.NOT_IN_EFFECT)
-    assert "cannot create or write to .recycle-alice" in run("status")
-
-    cluster.sh(1, f"install -d -o alice {folder}/.recycle-alice")
+    assert "Samba restarts" in run("share create media files --no-common-group --recycle-bin --yes")
     assert works(smb(cluster, "media", f"{PUT} films/old; del films/old"))
     cluster.sh(1, f"test -f {folder}/.recycle-alice/films/old")
-    assert "The recycle bin of" not in run("status")
+    assert "bypass the recycle" not in run("status")
+
+
+def test_no_deletion_is_final_with_debian_12s_samba(cluster: Lab) -> None:
+    """test_deletions.py has more cases, with Debian 13's."""
+    volume = Site(cluster, "files", MOUNT_POINT, node=1, address=cluster.address(1))
+    site = volume.with_share("names", "--macos")
+    assert DeletionTrial(site, users=("alice",)).delete_and_find_lost() == []
+    site.client(f"{PUT} work/offer", "put /etc/passwd work/offer:tags", "del work/offer")
+    assert "root:" in site.client("get .recycle-alice/work/offer:tags -")
 
 
 def test_only_files_that_were_deleted_long_ago_go(cluster: Lab) -> None:
@@ -85,35 +94,31 @@ def test_deletions_on_a_full_share_reach_the_bin(cluster: Lab) -> None:
 
     assert "NT_STATUS_DISK_FULL" in smb(cluster, "sales", "mkdir new")  # This is the user's first connection.
     assert works(smb(cluster, "sales", "".join(f"del {path}; " for path in paths[:-1]) + "del filler; ls"))
-    in_bin = ["Copy #1 of plan.txt", "filler", "lease.pdf", long_name, "plan.txt"]
+    in_bin = sorted([*paths[:-1], "filler"])
     assert files_in(cluster, f"{folder}/.recycle-alice") == in_bin
-    assert cluster.sh(1, f"cat {folder}/.recycle-alice/{long_name}").stdout == "4\n"
+    assert cluster.sh(1, f"cat {folder}/.recycle-alice/nested/{long_name}").stdout == "4\n"
 
-    fill(cluster, folder, 1)  # The replaced file has freed a block.
     problems = {problem["key"]: problem for problem in json.loads(run_app(cluster, "status", "--json"))["problems"]}
     assert "Its recycle bins hold" in problems["share/smb/sales/size/full"]["text"]
-    assert "bypass" not in problems["share/smb/sales/size/full"]["text"]
 
-    smb(cluster, "sales", "del .recycle-alice/lease.pdf; deltree .recycle-alice/.nascluster-keep; del last")
-    assert files_in(cluster, f"{folder}/.recycle-alice") == sorted({*in_bin, "last"} - {"lease.pdf"})
+    smb(cluster, "sales", "del .recycle-alice/Contracts/lease.pdf; del last")
+    assert files_in(cluster, f"{folder}/.recycle-alice") == sorted({*in_bin, "last"} - {"Contracts/lease.pdf"})
     cluster.sh(1, f"rm -f {folder}/filler")
     run("share empty-recycle-bins sales --confirm sales --yes")
     assert files_in(cluster, folder) == ["nested/filler"]
-    cluster.sh(1, f"test -d {folder}/.recycle-alice/.nascluster-keep/.nascluster-keep")
 
 
 def test_private_directories_get_their_bin(cluster: Lab) -> None:
     CommandLine(cluster)("share create own files --purpose homes --recycle-bin --flat-recycle-bin --yes")
     assert works(smb(cluster, "own", f"mkdir d; {PUT} d/letter; del d/letter"))
     assert files_in(cluster, f"{MOUNT_POINT}/own") == ["alice/.recycle-alice/letter"]
-    cluster.sh(1, f"test -d {MOUNT_POINT}/own/alice/.recycle-alice/.nascluster-keep")
 
 
 def test_only_temporary_files_stay_out(cluster: Lab) -> None:
     temporary = ["~$Offer.docx", "~WRL0001.tmp", "A1B2C3D4.TMP", ".~lock.a.odt#", ".DS_Store", "Thumbs.db", ".a.swp"]
-    temporary += ["a.txt~", "#a#", "a.zip.crdownload", "a.docx.sb-1a2b3c4d-AbCdEf", "a.py___jb_old___", "~WRL0002"]
+    temporary += ["a.txt~", "a.ldb", "a.zip.crdownload", "a.docx.sb-1a2b3c4d-AbCdEf", "a.py___jb_old___", "~WRL0002"]
     documents = ["Offer.docx", "~Offer.docx", "a.tmp.docx", "a.tmpl", "tmp", "#1 offer.pdf", "a.bak", "a~b.txt"]
-    documents += ["Cargo.lock", "a.part1.rar", ".smbdeleteAAA1", "a.db", "$a.xlsx"]
+    documents += ["Cargo.lock", "a.part1.rar", ".smbdeleteAAA1", "a.db", "$a.xlsx", "Chapter 1.part", "#1 #"]
     CommandLine(cluster)("share create office files --recycle-bin --yes")
     commands = "".join(f'{PUT} "{name}"; del "{name}"; ' for name in (*temporary, *documents))
     assert works(smb(cluster, "office", commands))
@@ -130,9 +135,14 @@ def test_upgrade_corrects_an_earlier_share_and_smb_conf(cluster: Lab) -> None:
     run = CommandLine(cluster)
     run("share create earlier files --recycle-bin --size-limit 20MB --yes")
     current = sorted(cluster.sh(1, "net conf showshare earlier").stdout.splitlines())
-    for name in ("root preexec", "posix locking", "recycle:exclude", "recycle:exclude_dir", "recycle:noversions"):
+    for name in ("posix locking", "recycle:exclude_dir"):
         cluster.exec(1, "net", "conf", "delparm", "earlier", name)
-    cluster.sh(1, "net conf setparm earlier recycle:keeptree yes")
+    preparer = f"/usr/bin/python3 -ISB {BIN_PREPARER} '%P' '%U' '%u'"
+    for name, value in {**FORMER_FILTERS, "root preexec": preparer}.items():
+        cluster.exec(1, "net", "conf", "setparm", "earlier", name, value)
+    cluster.exec(2, "rm", "-r", *RECYCLE_BIN_CLEANER.paths)
+    cluster.sh(2, "systemctl daemon-reload && systemctl restart smbd")
+    wait_for_ctdb(cluster.spec)
     for node in (1, 2, 3):
         cluster.sh(node, f"sed -n '/^.homes.$/,$p' /usr/share/samba/smb.conf >> {SMB_CONF}")
         cluster.sh(node, "smbcontrol smbd reload-config")
@@ -141,6 +151,7 @@ def test_upgrade_corrects_an_earlier_share_and_smb_conf(cluster: Lab) -> None:
     status = run("status")
     assert "The settings of share earlier need an update" in status
     assert "sees a share of their own name" in status
+    assert "Deleted files can bypass the recycle bins" in status
 
     run("cluster upgrade --yes")
     assert sorted(cluster.sh(1, "net conf showshare earlier").stdout.splitlines()) == current
@@ -148,6 +159,7 @@ def test_upgrade_corrects_an_earlier_share_and_smb_conf(cluster: Lab) -> None:
     status = run("status")
     assert "need an update" not in status
     assert "their own name" not in status
+    assert "bypass the recycle" not in status
 
 
 def test_bin_without_folders_works_on_a_full_volume(cluster: Lab) -> None:

@@ -311,6 +311,7 @@ TROUBLES = {
         OFFICE, "node2", unrepaired_imports=(UnrepairedImport("team", private_folders=("Pay",)),)
     ),
     "The import into team failed": with_nodes(OFFICE, "node2", failed_imports=(FailedImport("team", "share-full"),)),
+    "Deleted files can bypass the recycle bins": with_nodes(OFFICE, "node2", lacks_bin_guard=True),
     "The timer that empties recycle bins is off": with_nodes(
         OFFICE, "node2", recycle_cleaner=RecycleCleaner(is_off=True)
     ),

@@ -61,6 +61,7 @@ from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.subsystems.share.failover.desired import failover_needs
 from nasclustergui.subsystems.share.setup.model import SambaFacts
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
+from nasclustergui.subsystems.share.smb.bin_guard import bin_guard_needs
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.plans import add_service, consul, drbd, gluster, gluster_tls, k3s, smb_setup
 from tests.recorded import joining, power_states
@@ -219,7 +220,7 @@ def _update_cluster(state: ClusterState, _subject: str) -> Plan:
     needs = (*_smartd_needs(monitoring), *firewall_needs(monitoring, closed_firewalls())) if monitoring else ()
     needs += tuple(node_needs(ceph)) if ceph else ()
     if shares := state.state_of(SHARE):
-        needs += tuple(failover_needs(shares))
+        needs += (*failover_needs(shares), *bin_guard_needs(shares))
     for node in monitoring.nodes if monitoring else ():
         if needs_message_update(monitoring, node):
             steps = tuple(sync_receivers_steps(monitoring, node, monitoring.receivers))

@@ -13,6 +13,7 @@ _BOOT_GUARD = "/usr/local/lib/nascluster-boot-guard"
 _BOOT_GUARD_DROP_IN = f"{UNITS_DIR}/glusterd.service.d/nascluster-boot-guard.conf"
 _SNAPSHOT = "/usr/local/sbin/nasclustergui-snapshot"
 _RECYCLE = "/usr/local/lib/nascluster-recycle"
+BIN_GUARD_DROP_IN = f"{UNITS_DIR}/smbd.service.d/nascluster-bin-guard.conf"
 _CHANGES = "/usr/local/lib/nascluster-changes"
 _ANNOUNCE = "/usr/local/lib/nascluster-announce"
 _DNS = "/usr/local/lib/nascluster-dns"
@@ -162,16 +163,18 @@ SNAPSHOT_SCRIPT = NodeProgram(
 )
 RECYCLE_BIN_CLEANER = NodeProgram(
     name="recycle",
-    title=N_("Recycle bin cleaner"),
-    version=4,
+    title=N_("Guard and cleaner of the recycle bins"),
+    version=5,
     own_files=lambda: {
-        **_copies(_RECYCLE, "share", "recycle_bins.py", "prepare_bin.py"),
+        **_copies(_RECYCLE, "share", "recycle_bins.py", "start_smbd.py", "rescue_file.py", "nascluster_bins/*.py"),
         **_copies(UNITS_DIR, "share", *_RECYCLE_UNITS),
+        BIN_GUARD_DROP_IN: resource_text("share", "smbd_bin_guard.conf"),
     },
     main_file=f"{_RECYCLE}/recycle_bins.py",
-    paths=(_RECYCLE,),
+    paths=(_RECYCLE, BIN_GUARD_DROP_IN),
     units=_RECYCLE_UNITS,
     presence_test=f"test -e {_RECYCLE}/recycle_bins.py || test -e {UNITS_DIR}/{_RECYCLE_UNITS[0]}",
+    in_use_test="test -s /etc/ctdb/nodes",
     removal_command="share teardown",
 )
 ANNOUNCEMENTS = NodeProgram(
@@ -368,7 +371,7 @@ SERVICE_EXPORTER = NodeProgram(
 INSTALLED_PROBES = NodeProgram(
     name="probes",
     title=N_("Probes"),
-    version=8,
+    version=9,
     own_files=lambda: (
         _copies(_PROBES, "probes", "collector.py", "probe_*.py") | _copies(UNITS_DIR, "probes", *_PROBES_UNITS)
     ),

@@ -17,6 +17,7 @@ from nasclustergui.machines.programs.catalog import (
     DNS_RENEWAL,
     FAILOVER_AGENT,
     FILE_IMPORT,
+    RECYCLE_BIN_CLEANER,
     SUBVOLUME_MAINTENANCE,
     USER_LIMITS,
 )
@@ -42,7 +43,7 @@ from nasclustergui.subsystems.share.recovery.unix_accounts import READ_ACCOUNTS,
 from nasclustergui.subsystems.share.setup.config import NODES_FILE
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec
 from nasclustergui.subsystems.share.setup.steps import health_step
-from nasclustergui.subsystems.share.smb.recycle_bins import CLEANER_FOLDER, CLEANER_UNIT
+from nasclustergui.subsystems.share.smb.recycle_bins import CLEANER_UNIT
 from nasclustergui.subsystems.share.users.model import smb_users
 
 
@@ -69,7 +70,7 @@ def backup_services() -> Iterator[BackupService]:
             "/var/lib/ctdb/persistent",
             "/var/lib/samba/*.tdb",
             "/var/lib/samba/private/*.tdb",
-            CLEANER_FOLDER,
+            *RECYCLE_BIN_CLEANER.paths,
             *CHANGE_COLLECTOR.paths,
             *DNS_RENEWAL.paths,
             *FILE_IMPORT.paths,

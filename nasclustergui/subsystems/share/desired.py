@@ -18,6 +18,7 @@ from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE
 from nasclustergui.subsystems.share.permissions.plans import samba_upgrade_warning
 from nasclustergui.subsystems.share.setup.drop_in import read_drop_in_needs
+from nasclustergui.subsystems.share.smb.bin_guard import bin_guard_needs
 from nasclustergui.subsystems.share.subvolumes.desired import maintenance_needs
 
 
@@ -25,6 +26,7 @@ def read_node_needs(state: ShareState, _manager: object, cluster: Cluster, job: 
     yield from failover_needs(state)
     yield from maintenance_needs(state)
     yield from change_log_needs(state)
+    yield from bin_guard_needs(state)
     yield from _read_bindings_needs(state, cluster, job)
     yield from read_dns_renewal_needs(state, cluster.nodes, job)
     yield from read_user_limit_needs(state, cluster.nodes, job)

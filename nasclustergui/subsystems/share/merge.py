@@ -80,6 +80,7 @@ def _build_node(report: NodeReport, names: Mapping[str, str], floating_host: str
         has_probe_account=config.has_probe_account,
         probe_shares=config.probe_shares,
         recycle_cleaner=config.recycle_cleaner,
+        lacks_bin_guard=config.lacks_bin_guard,
         announcer_fault=config.announcer_fault,
         own_announcers=config.own_announcers,
         failed_imports=config.failed_imports,

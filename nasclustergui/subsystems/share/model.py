@@ -24,7 +24,7 @@ PURPOSE_PARAMETER = "nascluster:purpose"  # Samba ignores it.
 LOCAL_LOCKS_PARAMETER = "nascluster:locallocks"  # See failover/local_locks.py
 MOVE_PARAMETER = "nascluster:move"  # The stage of a move. See move/model.py
 USER_DIRECTORY = "/%u"
-BIN_PREPARER = "/usr/local/lib/nascluster-recycle/prepare_bin.py"
+BIN_PREPARER = "/usr/local/lib/nascluster-recycle/prepare_bin.py"  # Shares of earlier releases ran it.
 USER_LIMIT_PROGRAM = ("/usr/bin/python3", "-ISBXutf8", "/usr/local/lib/nascluster-homes/nascluster-homes")
 
 
@@ -355,6 +355,7 @@ class ShareNode:
     accounts_error: str = ""
     has_passdb_failed: bool = False
     recycle_cleaner: RecycleCleaner = RecycleCleaner()
+    lacks_bin_guard: bool = False
     announcer_fault: AnnouncerFault | None = None
     own_announcers: tuple[str, ...] = ()
     journal_filter: str = ""

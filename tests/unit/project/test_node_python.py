@@ -93,6 +93,7 @@ def test_every_module_loads_on_the_real_interpreter(tmp_path: Path) -> None:
         "homes",
         "node",
         "probes",
+        "share",
         "share_import",
         "subvolumes",
         "verify",

@@ -133,7 +133,6 @@ def test_probes_of_shares_with_recycle_bins(
     without_threads = SimpleNamespace(Thread=lambda target, **_options: SimpleNamespace(start=target))
     monkeypatch.setattr(prober_module, "threading", without_threads)
     prober.poll(state, JOB)
-    assert sum(batch.count("shares.recycle_bins") for batch in batches) == (9 if share_count == 3 else share_count)
 
     for _minute in range(3):
         batches.clear()

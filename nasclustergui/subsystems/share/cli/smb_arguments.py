@@ -88,7 +88,7 @@ def _add_share_settings(parser: ArgumentParser) -> None:
         "--read-only": _("refuse all changes to the files"),
         "--guest": _("allow access without a password"),
         "--recycle-bin": _("keep deleted files in a recycle bin"),
-        "--flat-recycle-bin": _("keep no folders in the recycle bin, so that it works on a full share"),
+        "--flat-recycle-bin": _("keep no folders in the recycle bin"),
         "--previous-versions": _("offer scheduled snapshots as previous versions"),
         "--common-group": _("let users change each other's files (default for a new share)"),
         "--macos": _("offer Apple's SMB extensions (default for a new share, unless another one lacks them)"),

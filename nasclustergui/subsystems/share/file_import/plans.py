@@ -34,7 +34,6 @@ from nasclustergui.subsystems.share.file_import.model import (
     ImportSpec,
     ReportedDeletions,
 )
-from nasclustergui.subsystems.share.file_import.recycle_bins import keep_bins_working
 from nasclustergui.subsystems.share.file_import.texts import survey_notes, unchecked_source_note, unfinished_text
 from nasclustergui.subsystems.share.file_import.validation import (
     find_destination,
@@ -165,8 +164,6 @@ def plan_run_import(
     steps = list(_software_steps(facts.nodes[item.node], spec))
     if spec != item.settings:  # The share has been edited.
         steps += _settings_steps(item.node, spec, credentials={})
-    bin_steps, bin_notes = keep_bins_working(state, spec) if kind is ImportRunKind.COPY else ([], [])
-    steps += bin_steps
     run = _run_step(item.node, spec.share, kind, *options, wait=wait)
     may_delete = deletions and (deletions.count or not only_reported)
     steps.append(replace(run, risk=Risk.DESTRUCTIVE) if may_delete else run)
@@ -178,7 +175,7 @@ def plan_run_import(
         return _run_plan(_("Verify the import into {name}"), spec.share, cluster, steps, consequences)
     if not item.is_checked:
         raise InvalidInput(_("The last check of the source has not succeeded."), hint=_("Check the source first."))
-    consequences = [*survey_notes(spec, item.survey), *_pass_consequences(spec), *bin_notes]
+    consequences = [*survey_notes(spec, item.survey), *_pass_consequences(spec)]
     if deletions:
         consequences[:0] = _deletion_consequences(deletions, only_reported=only_reported)
     plan = _run_plan(_("Import files into {name}"), spec.share, cluster, steps, consequences)

@@ -43,7 +43,7 @@ def _conflicts(state: ShareState, homes: SmbShare, shares: Sequence[SmbShare]) -
                 _("On a failover volume, the size limit of share {name} would not count the home folders."),
             )
         elif "recycle" in share.vfs_modules and not share.has_user_directories:
-            yield share.name, _("Files that are deleted through share {name} would bypass its recycle bin.")
+            yield share.name, _("Files that are deleted through share {name} could not reach its recycle bin.")
     for export in state.nfs.exports:
         if (export.volume, export.directory) == location:
             yield export.path, _("The NFS export {name} would not reach the home folders.")

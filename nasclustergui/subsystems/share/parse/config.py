@@ -111,6 +111,7 @@ class NodeConfig:
     accounts_error: str = ""
     has_passdb_failed: bool = False
     recycle_cleaner: RecycleCleaner = field(default_factory=RecycleCleaner)
+    lacks_bin_guard: bool = False
     announcer_fault: AnnouncerFault | None = None
     own_announcers: tuple[str, ...] = ()
     journal_filter: str = ""
@@ -173,6 +174,7 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
         is_clustered=parse_smb_bool(settings.get("clustering", "")),
         global_parameters=settings,
         recycle_cleaner=RecycleCleaner(**data.get("recycle_cleaner", {})),
+        lacks_bin_guard=bool(data.get("lacks_bin_guard")),
         announcer_fault=parse_announcer_fault(data["announcer"]) if "announcer" in data else None,
         shares=tuple(_with_permissions(shares, data)),
         unloaded_registry_shares=()

@@ -30,9 +30,10 @@ from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
 from nasclustergui.subsystems.share.recovery.volume_kinds import volume_root
 from nasclustergui.subsystems.share.round_trips import enable_steps
+from nasclustergui.subsystems.share.smb.bin_guard import missing_guard_steps
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import require_modules, require_registry_node
-from nasclustergui.subsystems.share.smb.recycle_bins import bin_steps_for
+from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps_for
 from nasclustergui.subsystems.share.smb.round_trips import can_prepare
 from nasclustergui.subsystems.share.smb.steps import (
     directory_step,
@@ -68,7 +69,8 @@ def volume_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
     for volume in sorted({spec.volume for spec in specs if spec.previous_versions}):
         yield serve_snapshots_step(volume, admin_node)
         yield from mount_steps(snapshot_mount_name(volume), names)
-    yield from bin_steps_for(saved.shares, names)
+    yield from missing_guard_steps(state, saved.shares).steps
+    yield from cleaner_steps_for(saved.shares, names)
     if any(map(has_change_log, saved.shares)):
         yield from change_log_steps(state)
     yield from installation_steps_for(saved.shares, names)

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
-from nasclustergui.machines.files import files_deleted_postcondition, with_backups, with_replace_file
+from nasclustergui.machines.files import with_replace_file
 from nasclustergui.machines.scripts import shell
 from nasclustergui.session.profile_driver import profile_step
 from nasclustergui.subsystems.share.announcements.model import is_announced
@@ -25,11 +25,10 @@ from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.setup import removal_step
 from nasclustergui.subsystems.share.setup.model import SmbNodeFacts, SmbSetupFacts
 from nasclustergui.subsystems.share.setup.steps import leave_steps
-from nasclustergui.subsystems.share.smb.recycle_bins import CLEANER_FOLDER, CLEANER_UNIT
+from nasclustergui.subsystems.share.smb.bin_guard import guard_removal_step
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 
 SAVED_SHARES_FILE = "/var/lib/nascluster/removed-shares.conf"
-_REMOVE_TIMER = 'if [ -e "$1" ]; then systemctl disable --now "${1##*/}"; fi && rm -rf -- "$@"'
 _HOLDS_NONE = 'for address; do ! ip -o addr show to "${address%/*}" | grep . >&2 || exit; done'
 
 
@@ -104,14 +103,7 @@ def _save_shares_step(node: str) -> Step:
 def _node_steps(state: ShareState, node: SmbNodeFacts) -> Iterator[Step]:
     if state.nfs.server(node.name).config:
         yield removal_step(node.name)
-    units = [f"/etc/systemd/system/{CLEANER_UNIT}.{kind}" for kind in ("timer", "service")]
-    yield Step(
-        title=_("Remove the timer that empties recycle bins"),
-        node=node.name,
-        command=shell(_REMOVE_TIMER, *with_backups(*units), CLEANER_FOLDER),
-        driver="nodes",
-        postconditions=(files_deleted_postcondition(*units),),
-    )
+    yield guard_removal_step(node.name)
     yield change_log_removal_step(node.name)
     if any(share.has_user_directories for share in state.shares):
         yield program_removal_step(node.name)

@@ -12,6 +12,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.machines.config_copy import ConfigFile, read_config_files, read_differing_files, replace_words
 from nasclustergui.machines.counterparts import network_counterparts
 from nasclustergui.machines.fstab import unescape_mount_path
+from nasclustergui.machines.programs.catalog import BIN_GUARD_DROP_IN
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.share.nfs.config import EVENT_SCRIPT
 from nasclustergui.subsystems.share.setup.config import NODES_FILE
@@ -49,7 +50,8 @@ def read_member_config(nodes: Nodes, source: SmbNodeFacts, machine: SmbNodeFacts
     if _SMB_CONF not in files:
         raise InvalidInput(_("{file} on {node} cannot be copied.").format(file=_SMB_CONF, node=source.name))
     files = adapt_files(files, source, machine)
-    others = {path: file for path, file in files.items() if path not in (_SMB_CONF, _FSTAB, NODES_FILE, EVENT_SCRIPT)}
+    written_anew = (_SMB_CONF, _FSTAB, NODES_FILE, EVENT_SCRIPT, BIN_GUARD_DROP_IN)
+    others = {path: file for path, file in files.items() if path not in written_anew}
     fstab = files[_FSTAB].text if _FSTAB in files else ""
     entries = re.finditer(r"^[ \t]*[^#\s]\S*[ \t]+(\S+)[ \t]+glusterfs\b.*", fstab, re.MULTILINE)
     return MemberConfig(

@@ -28,7 +28,8 @@ from nasclustergui.subsystems.share.setup import steps, validation
 from nasclustergui.subsystems.share.setup.consequences import setup_consequences
 from nasclustergui.subsystems.share.setup.domain import DomainSetupSteps, domain_setup_steps
 from nasclustergui.subsystems.share.setup.model import SAMBA_BACKUP_DIR, SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
-from nasclustergui.subsystems.share.smb.recycle_bins import bin_steps_for
+from nasclustergui.subsystems.share.smb.bin_guard import guard_installation_steps
+from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps_for
 from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
 from nasclustergui.subsystems.share.volume_options import volume_options_step, with_options_undo
 
@@ -161,11 +162,15 @@ def member_mount_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequ
 
 
 def member_cleaner_steps(facts: SmbSetupFacts, joining: Sequence[SmbNodeFacts]) -> Iterator[Step]:
-    """Install what the shares' recycle bins, limits and change log need, since any member can serve them or lead."""
-    if facts.share_state is not None:
-        yield from bin_steps_for(facts.share_state.shares, (node.name for node in joining))
-        yield from new_member_log_steps(facts.share_state.shares, (node.name for node in joining))
-        yield from installation_steps_for(facts.share_state.shares, (node.name for node in joining))
+    """Install what the shares' recycle bins, limits and change log need, since any member can serve them or lead.
+
+    The guard of the bins comes in any case, because it could be added later only with a restart of smbd.
+    """
+    names = [node.name for node in joining]
+    shares = facts.share_state.shares if facts.share_state else ()
+    yield from cleaner_steps_for(shares, names) or guard_installation_steps(names)
+    yield from new_member_log_steps(shares, names)
+    yield from installation_steps_for(shares, names)
 
 
 def _cluster_steps(

@@ -16,7 +16,7 @@ from nasclustergui.subsystems.share.size_limits.usage import (
     is_nearly_full,
     observed_usage,
 )
-from nasclustergui.subsystems.share.smb.bin_parameters import has_flat_bins, has_own_bins, prepares_bins
+from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins
 from nasclustergui.subsystems.share.smb.model import SharePurpose
 from nasclustergui.subsystems.share.smb.parameters import share_spec, size_limit
 from nasclustergui.subsystems.share.smb.recycle_bins import can_reach_bins
@@ -94,18 +94,15 @@ def full_bin_problems(state: ShareState) -> Iterator[Problem]:
             key=f"share/smb/{share.name}/size/{'full' if is_full else 'used'}",
             severity=Severity.WARN,
             title=title.format(name=share.name, percent=NEARLY_FULL_PERCENT),
-            text=_bin_text(share, usage),
+            text=_bin_text(usage),
             advice=tuple(_bin_advice(share)),
             action=action,
             subject=share.name,
         )
 
 
-def _bin_text(share: SmbShare, usage: ShareUsage) -> str:
-    sentences = [_("Writes fail at {limit}.").format(limit=format_size(usage.total)), bin_size_text(usage)]
-    if not (has_flat_bins(share) and prepares_bins(share)):
-        sentences.append(_("When it is full, deleted files bypass the recycle bin and are lost."))
-    return join_sentences(*sentences)
+def _bin_text(usage: ShareUsage) -> str:
+    return join_sentences(_("Writes fail at {limit}.").format(limit=format_size(usage.total)), bin_size_text(usage))
 
 
 def _bin_advice(share: SmbShare) -> Iterator[str]:
@@ -113,8 +110,6 @@ def _bin_advice(share: SmbShare) -> Iterator[str]:
         yield _("Empty the recycle bins on the Shares page, or with “share empty-recycle-bins”.")
     yield _("Deleting files frees space only once they have also left the recycle bin.")
     yield _("Or raise the size limit.") if size_limit(share) else _("Or enlarge the volume, or raise its quota.")
-    if has_own_bins(share) and not has_flat_bins(share) and not size_limit(share):
-        yield _("To keep deleted files safe, edit the share and choose the recycle bin without folders.")
 
 
 def _is_running_out(share: SmbShare, usage: ShareUsage) -> bool:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Set
 from dataclasses import replace
-from itertools import cycle
 from typing import NamedTuple
 
 from nasclustergui.core.access.model import Rights
@@ -133,15 +132,6 @@ def file_access(node: ShareNode, share: SmbShare) -> FileAccess:
     if listed_users(node, users, list_entries(share, "admin users")):
         return FileAccess((ROOT_IDENTITY,), is_writable=bool(writers))
     return FileAccess(file_identities(node, share, users), is_writable=bool(writers))
-
-
-def writer_identities(node: ShareNode, share: SmbShare) -> dict[str, Identity]:
-    """Return the known identities of the users who may write and do not act as root, by user name."""
-    users = admitted_users(node, share) or []
-    writers = writing_users(node, share, users) - set(listed_users(node, users, list_entries(share, "admin users")))
-    users = [user for user in users if user in writers]
-    identities = cycle(file_identities(node, share, users))  # With `force user`, all have the same one.
-    return {user.name: identity for user, identity in zip(users, identities, strict=False)}
 
 
 def writing_users(node: ShareNode, share: SmbShare, users: list[LocalUser]) -> set[LocalUser]:

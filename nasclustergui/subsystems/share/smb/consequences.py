@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystems.share.home_folders.consequences import shared_limit_consequences
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.bin_parameters import has_flat_bins, has_own_bins, prepares_bins
+from nasclustergui.subsystems.share.smb.bin_parameters import has_flat_bins
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
 
 
@@ -159,31 +159,10 @@ def directory_consequences(state: ShareState, spec: ShareSpec) -> Iterator[Conse
 
 
 def temporary_files_consequence() -> Consequence:
-    text = _("These include *.tmp, ~$*, *~, *.part and Thumbs.db. “share show” lists all under recycle:exclude.")
+    text = _("These include *.tmp, ~$*, *~ and Thumbs.db. “share show” lists all under recycle:exclude.")
     return Consequence(Severity.INFO, _("Temporary and lock files do not go to the recycle bin"), text)
 
 
 def bin_layout_consequences(before: SmbShare | None, after: SmbShare) -> Iterator[Consequence]:
-    """Say what the recycle bin can and cannot do on a full share, if that is new."""
-
-    def layout(share: SmbShare) -> tuple[bool, bool, bool]:
-        return has_own_bins(share), has_flat_bins(share), prepares_bins(share)
-
-    if not has_own_bins(after) or (before and layout(before) == layout(after)):
-        return
-    if has_flat_bins(after):
-        text = _("Deleted files lie side by side, so that they reach the bin even when the share is full.")
-        if before:
-            text = join_sentences(text, _("Connected clients are protected only after they reconnect."))
-        yield Consequence(Severity.INFO, _("The recycle bin does not keep the folders of deleted files"), text)
-    else:
-        title = _("While the volume or a quota is full, deleted files can bypass the recycle bin")
-        yield Consequence(Severity.INFO, title, _("A recycle bin without folders also works then."))
-    if not prepares_bins(after):
-        title = _("A recycle bin needs write access to the top folder of the share")
-        text = _("For other users, create .recycle-USER there. Otherwise their files are deleted permanently.")
-        yield Consequence(Severity.INFO, title, text)
-        if has_flat_bins(after):
-            title = _("On a full share, a user who has no recycle bin yet deletes files for good")
-            text = _("The bins cannot be created in advance, because the share has its own “root preexec” or no mount.")
-            yield Consequence(Severity.WARN, title, text)
+    if has_flat_bins(after) and not (before and has_flat_bins(before)):
+        yield Consequence(Severity.INFO, _("The recycle bin does not keep the folders of deleted files"))

@@ -74,7 +74,7 @@ class _ShareForm(FormDialog):
         self._switch_columns = (
             {
                 "recycle_bin": QCheckBox(_("Recycle bin")),
-                "flat_recycle_bin": QCheckBox(_("Recycle bin without folders, which works when full")),
+                "flat_recycle_bin": QCheckBox(_("Recycle bin without folders")),
                 "audit": QCheckBox(_("Log who deletes or renames files")),
                 "previous_versions": QCheckBox(_("Previous versions from snapshots")),
                 "flush_writes": QCheckBox(_("Flush every write")),

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import posixpath
-import zlib
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import partial
@@ -17,7 +16,6 @@ from nasclustergui.subsystems.share.availability import (
     is_share_disabled,
     is_volume_stopped,
     lacks_mount,
-    serving_nodes,
 )
 from nasclustergui.subsystems.share.domain.endpoints import (
     dns_probes,
@@ -26,12 +24,11 @@ from nasclustergui.subsystems.share.domain.endpoints import (
     volume_name_probes,
 )
 from nasclustergui.subsystems.share.failover.model import failover_mount_point
-from nasclustergui.subsystems.share.model import BIN_PREPARER, ShareNode, ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name, volume_root
 from nasclustergui.subsystems.share.probes import (
     ServiceAddress,
     directory_interval,
-    has_many_directories,
     node_causes,
     service_addresses,
     volume_causes,
@@ -46,19 +43,16 @@ from nasclustergui.subsystems.share.smb.access import (
     has_directory_users,
     may_act_as_root,
     unknown_forced_names,
-    writer_identities,
 )
-from nasclustergui.subsystems.share.smb.bin_parameters import prepares_bins
 from nasclustergui.subsystems.share.smb.domain_names import domain_name_probes
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
-from nasclustergui.subsystems.share.smb.parameters import has_standard_recycle_bin, parse_list, preset_modules
+from nasclustergui.subsystems.share.smb.parameters import parse_list, preset_modules
 from nasclustergui.subsystems.share.storage.failover import FILE_ID_MODULE
 from nasclustergui.subsystems.share.storage.lookup import storage_of
 
 _MAX_IDENTITIES = 30
 _SMB1_PROTOCOLS = ("core", "coreplus", "lanman1", "lanman2", "nt1")
 _PROGRAM_INTERVAL = 60.0
-_RELAXED_BIN_INTERVAL = 3600.0  # A change of the users makes a new probe, which runs at once.
 _OWN_MODULES = frozenset({"glusterfs_fuse", "recycle", "shadow_copy2"})  # Those that the application configures
 _program_probe = partial(Probe, level=ProbeLevel.ACCESS, site=ProbeSite.NODE, interval=_PROGRAM_INTERVAL)
 
@@ -161,7 +155,6 @@ def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterato
     if path := _local_path(node, share):
         yield _access_probe(state, node, share, path)
         yield from directory_user_probes(node, share, write=_is_writable_team_folder(share))
-        yield from _bin_probes(state, node, share)
         if _has_foreign_modules(share) and not share.uses_libgfapi:
             yield _vfs_probe(node, share)
     elif share.uses_libgfapi_in_pool and share.directory and "%" not in share.path and not share.may_create_directory:
@@ -170,16 +163,6 @@ def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterato
     if volume and volume.serves_snapshots and node.is_on_mounted_volume(share.parameter_value("shadow:snapdir")):
         yield from previous_versions_probes(node, share)
     yield from _preexec_probes(node, share)
-
-
-def _bin_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterator[Probe]:
-    """They cost the most, and all nodes see the same bins. So the nodes divide many shares among themselves."""
-    if not has_many_directories(state):
-        yield from recycle_bin_probes(node, share)
-        return
-    serving = serving_nodes(state, share) if share.is_cluster_wide else []
-    if not serving or node.name == serving[zlib.crc32(share.name.encode(errors="replace")) % len(serving)]:
-        yield from (replace(probe, interval=_RELAXED_BIN_INTERVAL) for probe in recycle_bin_probes(node, share))
 
 
 def _names_probe(node: ShareNode, share: SmbShare, parameter: str, names: list[str]) -> Probe:
@@ -259,32 +242,6 @@ def directory_user_probes(node: ShareNode, share: SmbShare, *, write: bool) -> I
             node=node.name,
             explained_by=(*_fault_causes(node, share), *volume_causes(share.volume, share.directory)),
             advice=_("Change that folder's permissions. Users also need x on every folder above the share."),
-        )
-
-
-def recycle_bin_probes(node: ShareNode, share: SmbShare) -> Iterator[Probe]:
-    if "recycle" not in share.vfs_modules or not has_standard_recycle_bin(share):
-        return
-    advice = _("Create the folder .recycle-USER in {path} for each of these users, and make the user its owner.")
-    bin_probe = partial(
-        _program_probe,
-        target=_("The recycle bin of SMB share {name}").format(name=share.name),
-        node=node.name,
-        is_advisory=True,
-        explained_by=(*_fault_causes(node, share), *volume_causes(share.volume, share.directory)),
-    )
-    location = {"path": share.path, **({"preparer": BIN_PREPARER} if prepares_bins(share) else {})}
-    if writers := list(writer_identities(node, share).items())[:_MAX_IDENTITIES]:
-        bins = {f".recycle-{name.lower()}": list(identity) for name, identity in writers}
-        yield bin_probe(
-            "shares.recycle_bins", arguments={**location, "bins": bins}, advice=advice.format(path=share.path)
-        )
-    elif has_directory_users(node, share) and _is_writable(share):
-        group = node.group(share.parameter_value("force group"))
-        yield bin_probe(
-            "directory_users.have_recycle_bins",
-            arguments={**location, "forced_groups": [group.gid] if group else []},
-            advice=_("Let the users create folders in {path}, or create their bins there.").format(path=share.path),
         )
 
 

@@ -19,6 +19,7 @@ from nasclustergui.subsystems.share.model import LocalUser, ShareNode, ShareStat
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT
 from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason, reached_connection_limit
+from nasclustergui.subsystems.share.smb.bin_guard import bin_guard_problems
 from nasclustergui.subsystems.share.smb.parameters import SNAPSHOT_DELIMITER, share_spec
 from nasclustergui.subsystems.share.smb.recycle_bins import CLEANER_UNIT
 from nasclustergui.subsystems.share.users.model import NON_SYSTEM_ID_RANGE, is_id_reservation
@@ -35,6 +36,7 @@ def share_problems(state: ShareState) -> Iterator[Problem]:
     yield from _admission_problems(state)
     yield from _restriction_problems(state)
     yield from _registry_problems(state)
+    yield from bin_guard_problems(state)
     yield from _recycle_problems(state)
     clustered = {node.name for node in state.clustered_nodes if node.global_parameters}
     for share in shares:

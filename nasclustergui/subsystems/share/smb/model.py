@@ -45,10 +45,10 @@ class ShareSpec:
         macos: Whether Apple's SMB extensions are offered.
         audit: Whether deletions, renames and changes of permissions are logged.
         size_limit: In bytes, or 0 for none.
-        flat_recycle_bin: Whether the bin has no folders, so that it works on a full share. A size limit implies it.
+        flat_recycle_bin: Whether the bin has no folders.
         flush_writes: Whether each write is on the disks before the client gets its answer.
         fast_writes: Whether a failover volume confirms closed files and other changes before they are on the disks.
-        user_limit: The bytes that each private directory may hold, or 0 for no limit. It implies a flat bin too.
+        user_limit: The bytes that each private directory may hold, or 0 for no limit.
         hidden: Whether the server's list of shares leaves it out. It can still be reached by its name.
         hide_from_others: Whether that list has it only for the users who may connect.
         hide_unreadable: Whether folders list only what the user may read.

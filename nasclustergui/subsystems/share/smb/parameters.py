@@ -21,14 +21,12 @@ from nasclustergui.subsystems.share.model import (
 )
 from nasclustergui.subsystems.share.mounts import mount_point, snapshot_mount_name
 from nasclustergui.subsystems.share.smb.bin_parameters import (
-    KEEP_TREE,
     REPOSITORY,
     ROOT_PREEXEC,
     STANDARD_REPOSITORY,
     bin_parameters,
     connect_command,
     has_flat_bins,
-    has_own_bins,
     with_global_command,
 )
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
@@ -207,7 +205,7 @@ def _purpose_parameters(purpose: SharePurpose, path: str) -> dict[str, str]:
         parameters |= {"map acl inherit": "yes", "create mask": "0700", "directory mask": "0700"}
     if purpose.has_user_directories:
         parameters["path"] = path + USER_DIRECTORY
-        parameters[ROOT_PREEXEC] = connect_command(SmbShare("", parameters), prepares_bin=False)
+        parameters[ROOT_PREEXEC] = connect_command(SmbShare("", parameters))
     if purpose is SharePurpose.TIME_MACHINE:
         parameters["fruit:time machine"] = "yes"
     return parameters
@@ -217,12 +215,6 @@ def edited_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
     """Return the share's parameters with only those changed whose setting differs from `spec`."""
     current = share_spec(share)
     before = _managed_parameters(share, current)
-    if has_own_bins(share) and (spec.flat_recycle_bin, spec.size_limit) != (
-        current.flat_recycle_bin,
-        current.size_limit,
-    ):
-        # A share from an earlier release has a size limit without what that implies for its bins.
-        before |= {name: share.parameter_value(name) for name in (KEEP_TREE, ROOT_PREEXEC) if name in before}
     if share.is_on_failover_volume and not share.parameter_value(subvolume_parameters.DFREE_COMMAND):
         before[subvolume_parameters.DFREE_COMMAND] = ""  # It is put back if it was removed.
     changes = {name: value for name, value in _managed_parameters(share, spec).items() if value != before[name]}

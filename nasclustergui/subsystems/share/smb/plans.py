@@ -14,6 +14,8 @@ from nasclustergui.core.internal_names import PROBES
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, without_repeats
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.machines.programs.downgrade import without_repeated_installations
+from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.access.closing import closed_masks, is_open_to_others
 from nasclustergui.subsystems.share.access.consequences import (
@@ -34,9 +36,9 @@ from nasclustergui.subsystems.share.nfs.risks import NfsRisk, check_share_risks
 from nasclustergui.subsystems.share.reserved import probe_share_name
 from nasclustergui.subsystems.share.round_trips import VolumeRoot, account_consequence, new_share_steps
 from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
-from nasclustergui.subsystems.share.smb.access import has_directory_users
 from nasclustergui.subsystems.share.smb.affected import endpoints_sharing_files
-from nasclustergui.subsystems.share.smb.bin_parameters import BIN_FILTERS, prepares_bins, with_global_command
+from nasclustergui.subsystems.share.smb.bin_guard import missing_guard_steps
+from nasclustergui.subsystems.share.smb.bin_parameters import BIN_FILTERS, FORMER_FILTERS, with_global_command
 from nasclustergui.subsystems.share.smb.consequences import (
     bin_layout_consequences,
     common_group_consequence,
@@ -51,7 +53,6 @@ from nasclustergui.subsystems.share.smb.endpoints import (
     directory_user_probes,
     login_obstacle,
     previous_versions_probes,
-    recycle_bin_probes,
 )
 from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import (
@@ -65,7 +66,7 @@ from nasclustergui.subsystems.share.smb.parameters import (
     user_limit,
 )
 from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
-from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps, program_steps
+from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
 from nasclustergui.subsystems.share.smb.share_acl import DEFAULT_SHARE_ACL
 from nasclustergui.subsystems.share.smb.steps import (
     directory_step,
@@ -155,14 +156,15 @@ def plan_create_share(
     ]
     if state.uses_round_trips and not (node.has_probe_account or login_obstacle(node)):
         consequences.append(replace(account_consequence(), is_housekeeping=True))
-    consequences += mount.consequences
+    guard = missing_guard_steps(state, [created])
+    consequences += (*mount.consequences, *guard.consequences)
     macos = _macos_steps(state, node) if spec.macos else ()
     previous_versions = storage.previous_versions_steps(created, node) if spec.previous_versions else ()
     steps = (
         *mount.steps,
         _with_name_check(directory_step(mount.node.name, mount.path, created.path, spec), node, created),
         *without_repeats((*limit.steps, *homes.preparation, *macos, *previous_versions)),
-        *_recycle_steps(state, None, created, sets_age=bool(spec.recycle_days)),
+        *_recycle_steps(state, created, guard, sets_age=bool(spec.recycle_days)),
         *log.steps,
         registry_step(node.name, spec.name, old=None, new=parameters, risk=Risk.CAUTION if spec.guest else Risk.SAFE),
         *homes.application,
@@ -170,7 +172,8 @@ def plan_create_share(
     )
     has_probe_share = node.has_probe_account and probe_share_name(spec.volume) in node.probe_shares
     sets_up_round_trips = state.uses_round_trips and not has_probe_share
-    only_adds = bool(spec.directory) and not (mount.steps or macos or previous_versions or sets_up_round_trips)
+    changes_others = mount.steps or guard.steps or macos or previous_versions or sets_up_round_trips
+    only_adds = bool(spec.directory) and not changes_others
     plan = Plan(
         title=_("Create share {name}").format(name=spec.name),
         cluster=cluster,
@@ -259,6 +262,8 @@ def plan_edit_share(
         *access_consequences(state, with_share(state, edited)),
         *_exposure_warnings(state, edited),
     ]
+    guard = missing_guard_steps(state, [edited] if "recycle" in added_modules else [])
+    consequences += guard.consequences
     sets_age = spec.recycle_days not in (0, current.recycle_days)
     risk = Risk.CAUTION if sets_age or spec.macos != current.macos or (spec.guest and not current.guest) else Risk.SAFE
     store = registry_step(node.name, share.name, old=share.parameters, new=parameters, risk=risk)
@@ -268,7 +273,7 @@ def plan_edit_share(
     is_limit_last = storage.is_failover and homes.application and not spec.user_limit
     steps = (
         *without_repeats((*(() if is_limit_last else limit.steps), *homes.preparation, *macos, *previous_versions)),
-        *_recycle_steps(state, share, edited, sets_age=sets_age),
+        *_recycle_steps(state, edited, guard, sets_age=sets_age),
         *log.steps,
         _with_name_check(store, node, edited, known=domain_entries(node, share)),
         *revocation.steps,
@@ -404,6 +409,7 @@ def _refuse_existing(state: ShareState, name: str, parameters: Mapping[str, str]
 def _essential(parameters: Mapping[str, str]) -> dict[str, str]:
     """Leave out the marks of edits, the tuning, and the newer defaults that older shares lack."""
     ignored = {*INTENTION_MARKS, *BIN_FILTERS, POSIX_LOCKING, SHARE_ENUM, *share_parameters(WorkloadProfile.GENERAL)}
+    ignored |= FORMER_FILTERS.keys()
     ignored |= {name for name in parameters if name.startswith("full_audit:")}  # They differ between releases.
     settings = {name: value for name, value in parameters.items() if name not in ignored}
     settings |= closed_masks(SmbShare("", parameters))
@@ -429,14 +435,14 @@ def require_modules(state: ShareState, modules: Sequence[str]) -> None:
             raise error.with_missing_packages("samba-vfs-glusterfs", nodes=[node.name])
 
 
-def _recycle_steps(state: ShareState, before: SmbShare | None, share: SmbShare, *, sets_age: bool) -> tuple[Step, ...]:
+def _recycle_steps(state: ShareState, share: SmbShare, guard: LifecycleSteps, *, sets_age: bool) -> tuple[Step, ...]:
     if not sets_age:
-        needs_program = prepares_bins(share) and not (before and prepares_bins(before))
-        return program_steps(member.name for member in require_all_members(state)) if needs_program else ()
+        return guard.steps
     if not has_standard_recycle_bin(share):
         text = _("Only the recycle bins that the application sets up on a mounted volume can be emptied by age.")
         raise InvalidInput(text, field="recycle_days")
-    return cleaner_steps(member.name for member in require_all_members(state))
+    cleaner = cleaner_steps(member.name for member in require_all_members(state))
+    return without_repeated_installations((*cleaner, *guard.steps))
 
 
 def _access_postconditions(node: ShareNode, share: SmbShare) -> Iterator[Postcondition]:
@@ -447,13 +453,6 @@ def _access_postconditions(node: ShareNode, share: SmbShare) -> Iterator[Postcon
 
 def _module_postconditions(node: ShareNode, share: SmbShare, modules: Collection[str]) -> Iterator[Postcondition]:
     """Yield checks for the VFS modules whose failure clients would not notice."""
-    bins_text = _("The local users can use their recycle bins")
-    if has_directory_users(node, share):
-        bins_text = _("A sample of the folders shows no user without a usable recycle bin")
-    for module, probes, description in (
-        ("recycle", recycle_bin_probes, bins_text),
-        ("shadow_copy2", previous_versions_probes, _("The share's snapshot directory can be read")),
-    ):
-        for probe in probes(node, share) if module in modules else ():
-            check = NodeProbeSucceeds(node.name, probe.kind, probe.arguments, probe.advice)
-            yield check.as_postcondition(description, driver=DRIVER)
+    for probe in previous_versions_probes(node, share) if "shadow_copy2" in modules else ():
+        check = NodeProbeSucceeds(node.name, probe.kind, probe.arguments, probe.advice)
+        yield check.as_postcondition(_("The share's snapshot directory can be read"), driver=DRIVER)

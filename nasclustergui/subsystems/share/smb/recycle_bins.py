@@ -1,8 +1,8 @@
-"""The code on the nodes that creates, measures and empties recycle bins."""
+"""The code on the nodes that measures and empties recycle bins."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Iterable
 from dataclasses import replace
 
 from nasclustergui.core.command import Command
@@ -13,11 +13,10 @@ from nasclustergui.machines.programs.catalog import RECYCLE_BIN_CLEANER
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.share.model import SmbShare
-from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins, prepares_bins
+from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins
 from nasclustergui.subsystems.share.smb.parameters import RECYCLE_DAYS
 
 CLEANER_UNIT = "nascluster-recycle"
-(CLEANER_FOLDER,) = RECYCLE_BIN_CLEANER.paths
 
 
 def cleaner_steps(nodes: Iterable[str]) -> tuple[Step, ...]:
@@ -33,18 +32,9 @@ def cleaner_steps(nodes: Iterable[str]) -> tuple[Step, ...]:
     return in_parallel(title, steps)
 
 
-def program_steps(nodes: Iterable[str]) -> tuple[Step, ...]:
-    """Install the program that Samba runs to create a user's bin. It leaves the timer as it is."""
-    title = _("Install the program that creates recycle bins")
-    steps = (replace(program_step(RECYCLE_BIN_CLEANER, node, title), driver_args=SHOW_STDIN) for node in nodes)
-    return in_parallel(title, steps)
-
-
-def bin_steps_for(shares: Collection[SmbShare], nodes: Iterable[str]) -> tuple[Step, ...]:
-    """Install what the recycle bins of these shares need on CTDB nodes."""
-    if any(RECYCLE_DAYS in share.parameters for share in shares):
-        return cleaner_steps(nodes)
-    return program_steps(nodes) if any(map(prepares_bins, shares)) else ()
+def cleaner_steps_for(shares: Iterable[SmbShare], nodes: Iterable[str]) -> tuple[Step, ...]:
+    """Install the timer on CTDB nodes if one of these shares has an age for its bins."""
+    return cleaner_steps(nodes) if any(RECYCLE_DAYS in share.parameters for share in shares) else ()
 
 
 def can_reach_bins(share: SmbShare) -> bool:

@@ -11,18 +11,20 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.changes.steps import prepare_change_log
-from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
+from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.smb.bin_parameters import (
     BIN_FILTERS,
+    NO_VERSIONS,
     ROOT_PREEXEC,
 )
-from nasclustergui.subsystems.share.smb.consequences import bin_layout_consequences, temporary_files_consequence
-from nasclustergui.subsystems.share.smb.recycle_bins import program_steps
+from nasclustergui.subsystems.share.smb.consequences import temporary_files_consequence
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
 from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes, stock_homes_step
 from nasclustergui.subsystems.share.smb.updates import POSIX_LOCKING, parameter_updates, posix_locking_change
+
+_LONG_PARAMETERS = (*BIN_FILTERS, NO_VERSIONS, ROOT_PREEXEC, "full_audit:prefix")  # Too long for a title
 
 
 @rebuildable_from_fresh_state
@@ -37,14 +39,13 @@ def plan_update_share(state: ShareState, name: str, cluster: str) -> Plan:
     updated = replace(share, parameters={**share.parameters, **changed})
     log = prepare_change_log(state, share, updated)
     steps = list(log.steps)
-    if ROOT_PREEXEC in updates:
-        steps += program_steps(member.name for member in require_all_members(state))
     for parameter, value in updates.items():
         step = share_parameter_step(node, share, parameter, value)
-        if parameter in (*BIN_FILTERS, ROOT_PREEXEC, "full_audit:prefix"):  # Their values are too long for a title.
-            step = replace(step, title=_("Store {name} in Samba's registry").format(name=parameter))
+        if parameter in _LONG_PARAMETERS:
+            text = _("Store {name} in Samba's registry") if value else _("Remove {name} from Samba's registry")
+            step = replace(step, title=text.format(name=parameter))
         steps.append(step)
-    consequences = [*bin_layout_consequences(share, updated), *log.consequences]
+    consequences = list(log.consequences)
     if BIN_FILTERS.keys() & updates.keys():
         consequences.append(temporary_files_consequence())
     if POSIX_LOCKING in changed:

@@ -14,15 +14,12 @@ from nasclustergui.subsystems.share.model import ShareState, SmbShare, find_para
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.smb.bin_parameters import (
     BIN_FILTERS,
-    KEEP_TREE,
+    FORMER_FILTERS,
     ROOT_PREEXEC,
-    bin_parameters,
-    has_flat_bins,
     has_own_bins,
-    prepares_bins,
-    with_global_command,
+    without_bin_preparer,
 )
-from nasclustergui.subsystems.share.smb.parameters import has_application_defaults, share_spec, size_limit
+from nasclustergui.subsystems.share.smb.parameters import has_application_defaults
 from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes
 
 POSIX_LOCKING = "posix locking"
@@ -39,6 +36,10 @@ class ParameterUpdate(NamedTuple):
 def parameter_updates(state: ShareState, share: SmbShare) -> Iterator[ParameterUpdate]:
     if share.in_registry and has_own_bins(share):
         yield from _bin_updates(state, share)
+    command = share.parameters.get(ROOT_PREEXEC, "")
+    if share.in_registry and command != without_bin_preparer(command):
+        reason = _("It runs a program at each connection that is no longer needed.")
+        yield ParameterUpdate(ROOT_PREEXEC, without_bin_preparer(command) or None, reason)
     if can_leave_journal(state, share):
         reason = _("Its deletions are logged only in the journal, where “Who changed this?” cannot find them.")
         for name, setting in audit_parameters(share).items():
@@ -70,15 +71,10 @@ def posix_locking_change(state: ShareState, share: SmbShare, exports: Iterable[N
 
 def _bin_updates(state: ShareState, share: SmbShare) -> Iterator[ParameterUpdate]:
     """A filter that the administrator has set is kept, even an empty one."""
-    for node in state.clustered_nodes:
-        share = with_global_command(share, node.global_parameters)
-    wanted = bin_parameters(share, share_spec(share))
-    reason = _("When it is full, deleted files bypass the recycle bin and are lost.")
-    if size_limit(share) or has_flat_bins(share):
-        if ROOT_PREEXEC in wanted and not prepares_bins(share):
-            yield ParameterUpdate(ROOT_PREEXEC, wanted[ROOT_PREEXEC], reason)
-        if not has_flat_bins(share):
-            yield ParameterUpdate(KEEP_TREE, wanted[KEEP_TREE], reason)
+    for name, former in FORMER_FILTERS.items():
+        if share.parameters.get(name) == former:
+            reason = _("Files with certain names bypass its recycle bins, such as “Chapter 1.part”.")
+            yield ParameterUpdate(name, BIN_FILTERS.get(name), reason)
     sections = (share.parameters, *(node.global_parameters for node in state.clustered_nodes))
     for name, value in BIN_FILTERS.items():
         if all(find_parameter(section, name) is None for section in sections):

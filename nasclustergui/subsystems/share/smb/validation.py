@@ -149,8 +149,6 @@ def validate_changes(current: ShareSpec, spec: ShareSpec, node: ShareNode) -> No
         raise InvalidInput(text, field="recycle_days")
     if spec.flat_recycle_bin and not (spec.recycle_bin or current.flat_recycle_bin):
         raise InvalidInput(_("Turn on the recycle bin first."))
-    if spec.recycle_bin and spec.has_limit and current.flat_recycle_bin and not spec.flat_recycle_bin:
-        raise InvalidInput(_("With a size limit, a recycle bin with folders would lose files once the share is full."))
     supports_versions = bool(spec.volume) and SNAPSHOT_DELIMITER not in spec.volume
     if spec.previous_versions and not current.previous_versions and not supports_versions:
         text = _("Previous versions need a GlusterFS volume whose name does not contain “{text}”.")

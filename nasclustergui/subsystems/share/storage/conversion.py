@@ -10,9 +10,8 @@ from nasclustergui.subsystems.share.model import STALE_SIZE_MODULE, SmbShare
 from nasclustergui.subsystems.share.move.model import with_record
 from nasclustergui.subsystems.share.smb.bin_parameters import (
     ROOT_PREEXEC,
-    can_prepare_bins,
     connect_command,
-    prepares_bins,
+    has_own_connect_command,
 )
 from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
 from nasclustergui.subsystems.share.storage.failover import FILE_ID_MODULE, FILE_ID_PARAMETERS
@@ -51,8 +50,8 @@ def convert_share(
     moved = replace(
         share, parameters=parameters, nodes=(), volume=volume, directory=directory, is_on_failover_volume=is_failover
     )
-    if ROOT_PREEXEC in parameters and can_prepare_bins(share):
-        command = connect_command(moved, prepares_bin=prepares_bins(share))
+    if ROOT_PREEXEC in parameters and has_own_connect_command(share):
+        command = connect_command(moved)
         moved = replace(moved, parameters=parameters | {ROOT_PREEXEC: command})
     converted = edited_parameters(moved, replace(spec, volume=volume, directory=directory))
     converted["vfs objects"] = _converted_modules(share, is_failover=is_failover)  # In their earlier order

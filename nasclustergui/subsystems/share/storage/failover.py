@@ -43,7 +43,7 @@ class FailoverStorage(ShareStorage):
         """Samba deletes a file for good if it cannot rename it, and btrfs renames none into another subvolume."""
         if share_directory:
             return ""
-        return _("A share of a whole failover volume cannot have a recycle bin. Files in other shares would bypass it.")
+        return _("A share of a whole failover volume cannot have a recycle bin. Other shares' files cannot reach it.")
 
     def object_path(self) -> str:
         return failover_volume_path(self.volume)

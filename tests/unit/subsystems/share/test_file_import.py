@@ -344,11 +344,3 @@ def test_repair_names_the_folders_that_it_closes_and_ends_the_warning() -> None:
     running = with_nodes(UNREPAIRED, "node2", unfinished_imports=(UnfinishedImport("team", ImportStatus.RUNNING),))
     with pytest.raises(InvalidInput, match="is running"):
         plan_repair_import(running, "team", "lab")
-
-
-def test_pass_with_a_node_off_warns_about_the_recycle_bins() -> None:
-    *online, last = OFFICE.nodes
-    state = replace(OFFICE, nodes=(*online, replace(last, error="unreachable")))
-    plan = plans.plan_run_import(state, facts_after(CHECKED), "sales", ImportRunKind.COPY, "lab")
-    assert len(plan.steps) == 1
-    assert any("deleted files may be lost" in note.text for note in plan.consequences)

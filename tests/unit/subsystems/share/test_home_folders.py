@@ -15,7 +15,6 @@ from nasclustergui.subsystems.share.health import problems
 from nasclustergui.subsystems.share.home_folders.read import parse_reports
 from nasclustergui.subsystems.share.home_folders.usage import home_folders_of, home_usage_text
 from nasclustergui.subsystems.share.model import HomeFolder, ShareState
-from nasclustergui.subsystems.share.smb.bin_parameters import has_flat_bins
 from nasclustergui.subsystems.share.smb.model import SharePurpose
 from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
@@ -96,10 +95,6 @@ def test_limit_gives_the_same_share_whenever_it_is_changed(recycle_bin: bool) ->
     assert edited_parameters(limited, share_spec(plain)) == plain.parameters
 
 
-def test_limit_implies_a_bin_that_works_when_full() -> None:
-    assert has_flat_bins(share("home", recycle_bin=True, **SETTINGS))
-
-
 def test_limit_moves_to_the_other_kind_of_volume_and_back() -> None:
     moved = convert_share(HOME, "fast", failover_states.PATH, is_failover=True)
     assert share_spec(moved).user_limit == LIMIT
@@ -124,7 +119,7 @@ def test_refusals(volume: str, changes: dict[str, Any], message: str) -> None:
 def test_nothing_that_renames_between_subvolumes_is_set_up() -> None:
     state = on_failover_volume()
     spec = replace(preset_spec(state, SharePurpose.TEAM, name="all", volume="fast"), directory="home", recycle_bin=True)
-    with pytest.raises(InvalidInput, match="bypass its recycle bin"):
+    with pytest.raises(InvalidInput, match="not reach its recycle bin"):
         plan_create_share(state, spec, "lab")
     with pytest.raises(InvalidInput, match="cannot be imported"):
         find_destination(state, "home", "node2")

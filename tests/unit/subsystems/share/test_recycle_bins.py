@@ -10,12 +10,12 @@ import pytest
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.subsystems.share.health import problems
+from nasclustergui.subsystems.share.smb.bin_guard import bin_guard_needs
 from nasclustergui.subsystems.share.smb.bin_parameters import KEEP_TREE, ROOT_PREEXEC
-from nasclustergui.subsystems.share.smb.model import SharePurpose
 from nasclustergui.subsystems.share.smb.parameters import RECYCLE_DAYS
 from tests.support.node_scripts import node_script
 from tests.support.platforms import needs_linux
-from tests.support.shares import NODES, share, with_bins
+from tests.support.shares import NODES, OFFICE, share, with_bins, with_nodes
 from tests.unit.subsystems.share.test_share_plans import create, edit, stored
 
 DAY = 86400
@@ -76,37 +76,53 @@ def test_only_old_files_in_bins_are_deleted(script, tmp_path: Path, monkeypatch:
     assert (tmp_path / "live/file").exists()
 
 
-def test_size_limit_implies_a_prepared_bin_without_folders() -> None:
+def test_size_limit_keeps_the_folders_of_the_bin() -> None:
     limited = share("team", recycle_bin=True, size_limit=2**30)
-    assert limited.parameters[KEEP_TREE] == "no"
-    assert limited.parameters[ROOT_PREEXEC].endswith("prepare_bin.py '%P' '%U' '%u'")
-    assert limited.needs_directory
-    with pytest.raises(InvalidInput, match="would lose files"):
-        edit(limited, flat_recycle_bin=False)
+    assert limited.parameters[KEEP_TREE] == "yes"
+    assert edit(limited, flat_recycle_bin=True)[KEEP_TREE] == "no"
     assert not {KEEP_TREE, ROOT_PREEXEC} & edit(limited, recycle_bin=False).keys()
 
 
-def test_program_is_installed_before_the_share_needs_it() -> None:
-    steps = create(recycle_bin=True, flat_recycle_bin=True).steps
-    installing = [index for index, step in enumerate(steps) if "creates recycle bins" in step.title]
-    assert tuple(steps[index].node for index in installing) == NODES
-    assert max(installing) < next(index for index, step in enumerate(steps) if step.file_change)
+@pytest.mark.parametrize("days", [0, 30])
+def test_guard_runs_before_a_share_needs_it(days: int) -> None:
+    state = with_nodes(OFFICE, "node2", lacks_bin_guard=True)
+    plan = create(state, recycle_bin=True, recycle_days=days)
+    on_node = [step.title for step in plan.steps if step.node == "node2" or step.file_change]
+    assert [title.split()[0] for title in on_node if "timer" not in title or "Install" in title] == [
+        "Install",
+        "Restart",
+        "Store",
+    ]
+    assert any("Samba restarts" in note.title for note in plan.consequences)
+    for harmless in (create(state), create(recycle_bin=True)):
+        assert not any("smbd" in step.title for step in harmless.steps)
+
+
+def test_missing_guard_matters_only_with_a_bin() -> None:
+    state = with_nodes(OFFICE, "node2", lacks_bin_guard=True)
+    assert [need.node for need in bin_guard_needs(state)] == ["node2"]
+    assert not list(bin_guard_needs(replace(state, shares=(share("team"),))))
 
 
 def test_other_commands_at_connection_are_kept() -> None:
     team = share("team", recycle_bin=True)
     custom = replace(team, parameters={**team.parameters, ROOT_PREEXEC: "/bin/own"})
     assert edit(custom, flat_recycle_bin=True)[ROOT_PREEXEC] == "/bin/own"
-    homes = {"purpose": SharePurpose.HOMES, "common_group": False, "recycle_bin": True}
-    flat = share("own", flat_recycle_bin=True, **homes)
-    assert edit(flat, flat_recycle_bin=False) == share("own", **homes).parameters
+
+
+@needs_linux("the tools of a node")
+@pytest.mark.parametrize("name", ["Notes", "n" * 251 + ".pdf", "語" * 85, "a." + "b" * 253, "." + "c" * 254])
+def test_every_copy_gets_a_name_that_fits(tmp_path: Path, name: str) -> None:
+    with node_script("share", "nascluster_bins.folders") as folders, folders.open_path(str(tmp_path.resolve())) as top:
+        for _copy in range(12):
+            (tmp_path / folders.unused_name(top, name)).touch(exist_ok=False)
+    assert all(copy.name.endswith(".pdf") == name.endswith(".pdf") for copy in tmp_path.iterdir())
 
 
 @pytest.mark.parametrize("size_limit", [0, 2**30])
 def test_full_share_names_its_bins_and_offers_to_empty_them(size_limit: int) -> None:
     (problem,) = (item for item in problems(with_bins(used=2**30, size_limit=size_limit)) if "/size/" in item.key)
     assert "recycle bins hold 300" in problem.text
-    assert ("bypass" in problem.text) == (not size_limit)
     assert problem.action.id == "share.smb.empty-recycle-bins"
     assert not problem.caused_by_problems
 

@@ -100,12 +100,6 @@ def test_access_is_checked_as_the_users_who_may_write(parameters: dict[str, str]
     assert (arguments["users"], arguments["write"]) == (users, write)
 
 
-def test_recycle_bin_is_checked_for_each_user_who_may_write() -> None:
-    assert not probes(OFFICE, "smb/team", "shares.recycle_bins")
-    state = with_team(vfs_objects="recycle", read_only="yes", write_list="bob", **{"recycle:repository": ".recycle-%U"})
-    assert probes(state, "smb/team", "shares.recycle_bins")[0].arguments["bins"] == {".recycle-bob": [2002, 100, 2002]}
-
-
 @pytest.mark.parametrize(
     ("parameters", "writes"),
     [({}, {True}), ({"read_list": "bob"}, {False}), ({"admin_users": "bob"}, set()), ({"force_user": "bob"}, set())],
@@ -113,11 +107,6 @@ def test_recycle_bin_is_checked_for_each_user_who_may_write() -> None:
 def test_folders_are_checked_for_domain_users(parameters: dict[str, str], writes: set[bool]) -> None:
     found = probes(with_team(JOINED, **parameters), "smb/team", "directory_users.anyone_has_access")
     assert {probe.arguments["write"] for probe in found} == writes
-
-
-def test_recycle_bins_are_checked_for_domain_users() -> None:
-    state = with_team(JOINED, vfs_objects="recycle", **{"recycle:repository": ".recycle-%U"})
-    assert probes(state, "smb/team", "directory_users.have_recycle_bins")[0].arguments["forced_groups"] == [100]
 
 
 def test_dns_name_is_compared_with_the_floating_addresses() -> None:

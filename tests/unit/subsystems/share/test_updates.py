@@ -10,6 +10,8 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.plans import plan_create_export, plan_delete_export
 from nasclustergui.subsystems.share.nfs.risks import NfsRisk
+from nasclustergui.subsystems.share.smb.bin_parameters import FORMER_FILTERS
+from nasclustergui.subsystems.share.smb.model import SharePurpose
 from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes, stock_homes_step
 from nasclustergui.subsystems.share.smb.updates import POSIX_LOCKING, parameter_updates
 from tests.support.nfs import BUILDS, SERVING, with_servers
@@ -71,11 +73,27 @@ def test_choices_of_the_administrator_are_kept() -> None:
 
 def test_earlier_share_gets_the_parameters_of_a_new_one() -> None:
     current = with_parameters(share("team", recycle_bin=True, size_limit=2**30), {POSIX_LOCKING: "no"})
-    added = ("root preexec", POSIX_LOCKING, "recycle:exclude", "recycle:exclude_dir", "recycle:noversions")
+    added = (POSIX_LOCKING, "recycle:exclude", "recycle:exclude_dir")
     earlier = {name: value for name, value in current.parameters.items() if name not in added}
-    earlier["recycle:keeptree"] = "yes"
     assert earlier | updates(OFFICE, replace(current, parameters=earlier)) == current.parameters
     assert updates(OFFICE, current) == {}
+
+
+def test_former_filters_are_replaced() -> None:
+    current = with_parameters(share("team", recycle_bin=True), {POSIX_LOCKING: "no"})
+    expected = {"recycle:exclude": current.parameters["recycle:exclude"], "recycle:noversions": None}
+    assert updates(OFFICE, with_parameters(current, FORMER_FILTERS)) == expected
+    assert not {"*.part", "#*#"} & set(current.parameters["recycle:exclude"].split())
+
+
+def test_former_preparer_of_bins_is_removed() -> None:
+    preparer = "/usr/bin/python3 -ISB /usr/local/lib/nascluster-recycle/prepare_bin.py"
+    team = with_parameters(share("team"), {"root preexec": f"{preparer} '%P' '%U' '%u'"})
+    assert updates(OFFICE, team)["root preexec"] is None
+    homes = share("own", purpose=SharePurpose.HOMES, common_group=False, recycle_bin=True)
+    command = homes.parameters["root preexec"]
+    former = command.replace("' sh '", f"""; exec {preparer} "$1/$2" "$3" "$2"' sh '""") + " '%U'"
+    assert updates(OFFICE, with_parameters(homes, {"root preexec": former}))["root preexec"] == command
 
 
 def test_only_the_unchanged_homes_section_is_reported() -> None:

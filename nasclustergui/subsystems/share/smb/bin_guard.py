@@ -1,0 +1,88 @@
+"""The guard that keeps smbd from deleting what it cannot move to a recycle bin. See docs/design/recycle-bins.md."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+
+from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.plan import SHOW_STDIN, Consequence, Risk, Step, in_parallel
+from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.core.resources import load_script
+from nasclustergui.machines.programs.catalog import RECYCLE_BIN_CLEANER
+from nasclustergui.machines.programs.model import InstalledProgram
+from nasclustergui.machines.programs.steps import program_step, removal_step
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystem import LifecycleSteps
+from nasclustergui.subsystem.desired import NeedCause, NodeNeed
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins
+
+_LOCK_FILE = "/run/nascluster-bin-guard.lock"  # See resources/share/start_smbd.py
+_RESTART_TIMEOUT = 300.0  # seconds
+
+
+def guard_installation_steps(nodes: Iterable[str]) -> tuple[Step, ...]:
+    """Install the guard, which works from the next start of smbd. The timer that empties the bins stays as it is."""
+    title = _("Install the guard of the recycle bins")
+    steps = (replace(program_step(RECYCLE_BIN_CLEANER, node, title), driver_args=SHOW_STDIN) for node in nodes)
+    return in_parallel(title, steps)
+
+
+def guard_removal_step(node: str) -> Step:
+    """Remove it together with the timer. An smbd that keeps running refuses what it cannot move to a bin."""
+    unused = replace(RECYCLE_BIN_CLEANER, in_use_test="false")
+    return removal_step(InstalledProgram(unused, node, unused.version))
+
+
+def missing_guard_steps(state: ShareState, shares: Iterable[SmbShare]) -> LifecycleSteps:
+    """Start the guard where these shares lack it, on one node after the other. The status reports an offline one."""
+    nodes = _unguarded_nodes(state, shares)
+    if not nodes:
+        return LifecycleSteps()
+    return LifecycleSteps((*guard_installation_steps(nodes), *map(_restart_step, nodes)), (_restart_warning(),))
+
+
+def bin_guard_needs(state: ShareState) -> Iterator[NodeNeed]:
+    for node in _unguarded_nodes(state, state.shares):
+        yield NodeNeed(
+            key=f"share/bin-guard/{node}",
+            title=RECYCLE_BIN_CLEANER.label,
+            node=node,
+            cause=NeedCause.NEW_NODE,
+            steps=(*guard_installation_steps([node]), _restart_step(node)),
+            consequences=(_restart_warning(),),
+        )
+
+
+def bin_guard_problems(state: ShareState) -> Iterator[Problem]:
+    if nodes := _unguarded_nodes(state, state.shares):
+        text = _("smbd on {nodes} runs without the guard of the recycle bins, and deletes what it cannot move there.")
+        yield Problem(
+            key="share/recycle-bins/unguarded",
+            severity=Severity.WARN,
+            title=_("Deleted files can bypass the recycle bins"),
+            text=text.format(nodes=summarize_names(nodes)),
+            advice=(_("Run “cluster upgrade”."),),
+            action=Action("cluster.update", subject="", label=_("Update cluster…")),
+        )
+
+
+def _unguarded_nodes(state: ShareState, shares: Iterable[SmbShare]) -> list[str]:
+    readable = (node for node in state.clustered_nodes if not (node.error or node.config_error))
+    unguarded = [node.name for node in readable if node.lacks_bin_guard]
+    return unguarded if unguarded and any(map(has_own_bins, shares)) else []
+
+
+def _restart_step(node: str) -> Step:
+    script = load_script("share", "start_bin_guard.sh")
+    command = shell(script, _LOCK_FILE, timeout=_RESTART_TIMEOUT)
+    step = Step(_("Restart {unit}").format(unit="smbd"), node, command, driver="nodes", risk=Risk.CAUTION)
+    description = _("smbd has the guard of the recycle bins, if it runs")
+    return step.with_postconditions(command_succeeds(description, shell(script, _LOCK_FILE, "check")))
+
+
+def _restart_warning() -> Consequence:
+    text = _("SMB clients reconnect, and copies that are running can fail. This is needed only once.")
+    return Consequence(Severity.WARN, _("Samba restarts, so that no deleted file bypasses the recycle bins"), text)

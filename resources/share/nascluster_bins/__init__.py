@@ -1,0 +1,1 @@
+"""Keep deleted files in the recycle bins. See docs/design/recycle-bins.md."""
