@@ -53,8 +53,8 @@ class PresentAccess:
             inherited = change if path or compares_top else None
             pending += [(child, inherited, handovers) for child in self._children_of(path)]
 
-    def _children_of(self, path: str) -> list[str]:
-        return [*self._children.get(path, ()), *(child.path for child in self._manifest.children.get(path, ()))]
+    def _children_of(self, path: str) -> set[str]:
+        return {*self._children.get(path, ()), *(child.path for child in self._manifest.children.get(path, ()))}
 
     def _is_affected(self, path: str, parent: FolderChange | None, handovers: tuple[Handover, ...]) -> bool:
         entry = self._manifest.by_path.get(path)
