@@ -99,6 +99,7 @@ nav:
               - user/client-access/shares.md
               - user/client-access/share-page.md
               - user/client-access/home-folders.md
+              - user/client-access/previous-versions.md
               - user/client-access/share-users.md
               - user/client-access/share-speed.md
               - user/client-access/change-log.md
@@ -235,6 +236,7 @@ nav:
               - de/client-access/shares.md
               - de/client-access/share-page.md
               - de/client-access/home-folders.md
+              - de/client-access/previous-versions.md
               - de/client-access/share-users.md
               - de/client-access/share-speed.md
               - de/client-access/change-log.md
@@ -346,6 +348,7 @@ nav:
           - design/access.md
           - design/share-import.md
           - design/share-move.md
+          - design/previous-versions.md
           - design/usage.md
           - design/backup.md
           - design/file-restore.md

@@ -246,6 +246,11 @@ def change_collector():
     }
 
 
+def serves_versions():
+    is_enabled = os.path.exists("/etc/systemd/system/multi-user.target.wants/nascluster-versions.service")
+    return is_enabled and mounts.mount_at("/run/nascluster-versions") is not None
+
+
 def lacks_bin_guard():
     """Return whether smbd runs, or would start, without the guard of the recycle bins."""
     if running_smbd() is None:
@@ -448,6 +453,7 @@ def config():
         data.update(directories(effective["stdout"]))
         if "nascluster:recycledays" in data["samba"]["registry"]["stdout"]:
             data["recycle_cleaner"] = recycle_cleaner()
+        data["serves_versions"] = serves_versions()
         data["change_collector"] = change_collector()
         data["lacks_bin_guard"] = lacks_bin_guard()
         if "nascluster:announce" in effective["stdout"]:

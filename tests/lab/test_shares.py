@@ -422,11 +422,8 @@ def test_scheduled_snapshot_is_a_previous_version(cluster: Lab, run: CommandLine
     assert Path("/etc/debian_version").read_text() in smb(cluster, "history", f"get {version}/report -")
     assert "snapshot directory" not in run("status")
 
-    unit = "nascluster-mount@files.snapshots.service"
-    cluster.exec(2, "sed", "-i", "s/--xlator-option=[^ ]*//", f"/etc/systemd/system/{unit}")  # As earlier releases did.
-    cluster.sh(2, f"systemctl daemon-reload && systemctl restart {unit}")
-    assert "snapshot directory of SMB share history" in run("status")
-    cluster.exec(2, "systemctl", "stop", unit)
+    cluster.exec(2, "systemctl", "stop", "nascluster-versions")
+    assert "node2 shows no previous versions" in run("status")
     run("share edit history --no-previous-versions --yes")
     run("share edit history --previous-versions --yes")
     assert wait_until(lambda: version in smb(cluster, "history", "allinfo report"), 60, pause=2)

@@ -24,6 +24,7 @@ from nasclustergui.subsystems.share.users import plans as users
 from nasclustergui.subsystems.share.users.import_plans import plan_import_users
 from nasclustergui.subsystems.share.users.model import AccountState
 from nasclustergui.subsystems.share.users.user_list import parse_user_list
+from nasclustergui.subsystems.share.versions.plans import plan_close_snapshots
 from tests.support.shares import (
     MOUNT,
     NODE,
@@ -51,6 +52,7 @@ def examples() -> Iterator[Plan]:
     yield plan_delete_share(OFFICE, "sales", "lab")
     yield plan_empty_recycle_bins(OFFICE, "sales", "lab")
     yield plan_update_share(OFFICE, "sales", "lab")
+    yield plan_close_snapshots(OFFICE, "files", "lab")
     yield plan_remove_stock_homes(replace(OFFICE, shares=(STOCK_HOMES,)), "lab")
     yield plan_allow_programs(WITHOUT_PROGRAMS, "team", "lab")
     yield plan_remount_volumes(with_caching_mounts(), "lab")

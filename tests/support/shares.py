@@ -56,7 +56,8 @@ NODE = ShareNode(
     is_clustered=True,
     ctdb_running=True,
     ctdb_leader="node1",
-    mounts=(MOUNT, VolumeMount("files", "/srv/gluster/files.snapshots")),
+    mounts=(MOUNT,),
+    serves_versions=True,
     global_parameters={"clustering": "Yes", "registry shares": "Yes"},
     users=(LocalUser("root", uid=0, gid=0), ALICE, BOB),
     groups=(
@@ -271,7 +272,6 @@ TROUBLES = {
     "node2 cannot serve these SMB shares: team": with_nodes(
         OFFICE, "node2", directories=(ShareDirectory(f"{MOUNT.path}/team", is_hung=True),)
     ),
-    "node2 shows no previous versions of volume files": with_nodes(OFFICE, "node2", mounts=(MOUNT,)),
     "CTDB does not move the addresses of a failed node": with_ctdb(is_takeover_disabled=True),
     "Samba on node2 does not listen on 10.20.0.201, 10.20.0.203": with_nodes(
         OFFICE, "node2", bound_addresses=("10.20.0.202",)
@@ -342,6 +342,8 @@ TROUBLES = {
     "These SMB shares have no previous versions: team": with_nodes(
         OFFICE, *NODES, volumes=(PoolVolume("files", lacks_previous_versions=True),)
     ),
+    "node2 shows no previous versions": with_nodes(OFFICE, "node2", serves_versions=False),
+    "The snapshots of files are open to users": replace(OFFICE, exposed_snapshot_volumes=("files",)),
     "Users or groups are missing on node3: bob": USER_MISSING,
     "Users or groups differ between the nodes: bob": with_nodes(OFFICE, "node3", users=(ALICE, replace(BOB, uid=1000))),
 }

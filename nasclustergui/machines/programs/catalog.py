@@ -25,6 +25,7 @@ _FAILOVER_DROP_IN = f"{UNITS_DIR}/ctdb.service.d/nascluster-volumes.conf"
 _FAILOVER_SAMBA_DROP_IN = f"{UNITS_DIR}/smbd.service.d/nascluster-volumes.conf"
 _SUBVOLUMES = "/usr/local/lib/nascluster-subvolumes"
 _HOMES = "/usr/local/lib/nascluster-homes"
+_VERSIONS = "/usr/local/lib/nascluster-versions"
 _RESCUE = "/usr/local/lib/nascluster-rescue"
 _BACKUP = "/usr/local/lib/nascluster-backup"
 _BACKUP_RUNNER = "/usr/local/sbin/nascluster-backup"
@@ -255,7 +256,7 @@ FAILOVER_AGENT = NodeProgram(
 SUBVOLUME_MAINTENANCE = NodeProgram(
     name="subvolumes",
     title=N_("Snapshots and size limits of failover volumes"),
-    version=2,
+    version=3,
     own_files=lambda: {
         **_copies(_SUBVOLUMES, "subvolumes", "nascluster-subvolumes", "free-space", "nascluster_subvolumes/*.py"),
         **_copies(UNITS_DIR, "subvolumes", *_SUBVOLUMES_UNITS),
@@ -279,6 +280,20 @@ USER_LIMITS = NodeProgram(
     paths=(_HOMES,),
     units=_HOMES_UNITS,
     in_use_test="net conf list | grep nascluster:userlimit",
+)
+PREVIOUS_VERSIONS = NodeProgram(
+    name="versions",
+    title=N_("Previous versions"),
+    version=1,
+    own_files=lambda: {
+        **_copies(_VERSIONS, "versions", "nascluster-versions", "nascluster_versions/*.py"),
+        **_copies(UNITS_DIR, "versions", "nascluster-versions.service"),
+    },
+    main_file=f"{_VERSIONS}/nascluster-versions",
+    paths=(_VERSIONS,),
+    units=("nascluster-versions.service",),
+    services=("nascluster-versions.service",),
+    in_use_test="net conf list | grep /run/nascluster-versions/",
 )
 FAILOVER_RESCUE = NodeProgram(
     name="rescue",
@@ -460,6 +475,7 @@ NODE_PROGRAMS = (
     FAILOVER_AGENT,
     SUBVOLUME_MAINTENANCE,
     USER_LIMITS,
+    PREVIOUS_VERSIONS,
     FAILOVER_RESCUE,
     FILE_IMPORT,
     BACKUP_RUNNER,

@@ -17,6 +17,7 @@ from nasclustergui.machines.programs.catalog import (
     DNS_RENEWAL,
     FAILOVER_AGENT,
     FILE_IMPORT,
+    PREVIOUS_VERSIONS,
     RECYCLE_BIN_CLEANER,
     SUBVOLUME_MAINTENANCE,
     USER_LIMITS,
@@ -32,7 +33,7 @@ from nasclustergui.subsystems.share.domain.settings import computer_account, cop
 from nasclustergui.subsystems.share.domain.steps import enable_winbind_step
 from nasclustergui.subsystems.share.failover.model import DEFINITIONS
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
-from nasclustergui.subsystems.share.mounts import mount_steps, mount_unit
+from nasclustergui.subsystems.share.mounts import mount_steps, mount_unit, volume_of_mount
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
 from nasclustergui.subsystems.share.nfs.facts import read_node_facts
 from nasclustergui.subsystems.share.nfs.failover import mask_step
@@ -63,6 +64,7 @@ def backup_services() -> Iterator[BackupService]:
             *DNS_RENEWAL.units,
             *SUBVOLUME_MAINTENANCE.units,
             *USER_LIMITS.units,
+            *PREVIOUS_VERSIONS.units,
         ),
         paths=(
             "/etc/samba",
@@ -77,6 +79,7 @@ def backup_services() -> Iterator[BackupService]:
             *FAILOVER_AGENT.paths,
             *SUBVOLUME_MAINTENANCE.paths,
             *USER_LIMITS.paths,
+            *PREVIOUS_VERSIONS.paths,
             DEFINITIONS,
         ),
         packages=(
@@ -215,6 +218,6 @@ def _mount_steps(node: str, saved: SavedService) -> Iterator[Step]:
     """Set up the mounts. That of a stopped volume is not expected to work."""
     for unit in saved.enabled_units:
         name = unit.removesuffix(".service").partition("@")[2]
-        if unit == mount_unit(name):
+        if unit == mount_unit(volume_of_mount(name)):
             for step in mount_steps(name, [node]):
                 yield step if unit in saved.active_units else replace(step, postconditions=())

@@ -27,6 +27,7 @@ from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
 from nasclustergui.subsystems.share.smb.update_plans import plan_remove_stock_homes, plan_update_share
 from nasclustergui.subsystems.share.tuning.profiles import STRICT_RENAME
+from nasclustergui.subsystems.share.versions.plans import plan_close_snapshots
 from nasclustergui.subsystems.share.volume_options import cache_corrections, cache_corrections_step
 
 _PROBE_TIMEOUT = 20.0  # seconds
@@ -48,6 +49,8 @@ def read_corrections(
             title = _("The file modes of share {name} let everyone read").format(name=share.name)
             advice = _("Close it to others on the Shares page, or with “share close-to-others”.")
             yield Consequence(Severity.WARN, title, advice)
+    for volume in state.exposed_snapshot_volumes:
+        yield partial(plan_close_snapshots, state, volume)
     if state.stock_homes_nodes:
         yield partial(plan_remove_stock_homes, state)
     yield from _read_export_corrections(state, cluster, job)

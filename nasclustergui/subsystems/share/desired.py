@@ -20,11 +20,13 @@ from nasclustergui.subsystems.share.permissions.plans import samba_upgrade_warni
 from nasclustergui.subsystems.share.setup.drop_in import read_drop_in_needs
 from nasclustergui.subsystems.share.smb.bin_guard import bin_guard_needs
 from nasclustergui.subsystems.share.subvolumes.desired import maintenance_needs
+from nasclustergui.subsystems.share.versions.desired import version_service_needs
 
 
 def read_node_needs(state: ShareState, _manager: object, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
     yield from failover_needs(state)
     yield from maintenance_needs(state)
+    yield from version_service_needs(state)
     yield from change_log_needs(state)
     yield from bin_guard_needs(state)
     yield from _read_bindings_needs(state, cluster, job)

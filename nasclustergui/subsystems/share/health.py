@@ -25,6 +25,7 @@ from nasclustergui.subsystems.share.smb.prerequisites import prerequisite_proble
 from nasclustergui.subsystems.share.smb.program_health import program_problems
 from nasclustergui.subsystems.share.smb.unsafe_parameters import unsafe_parameter_problems
 from nasclustergui.subsystems.share.smb.updates import update_problems
+from nasclustergui.subsystems.share.storage.version_parameters import has_checked_versions
 from nasclustergui.subsystems.share.subvolumes.health import subvolume_problems
 from nasclustergui.subsystems.share.users.health import account_problems
 
@@ -53,6 +54,10 @@ def _sorted_problems(state: ShareState) -> tuple[Problem, ...]:
         *account_problems(state),
         *access_problems(state),
     ]
+    if state.exposed_snapshot_volumes or any(map(has_checked_versions, state.shares)):
+        from nasclustergui.subsystems.share.versions.health import version_problems
+
+        found += version_problems(state)
     if state.home_folders:
         from nasclustergui.subsystems.share.home_folders.health import home_folder_problems
 

@@ -87,6 +87,7 @@ def _build_node(report: NodeReport, names: Mapping[str, str], floating_host: str
         unfinished_imports=config.unfinished_imports,
         unrepaired_imports=config.unrepaired_imports,
         volume_agents=status.volume_agents,
+        serves_versions=config.serves_versions,
         change_collector=config.change_collector,
         journal_filter=config.journal_filter,
         lacks_domain_name_service=config.lacks_domain_name_service,

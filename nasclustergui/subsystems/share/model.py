@@ -360,6 +360,7 @@ class ShareNode:
     own_announcers: tuple[str, ...] = ()
     journal_filter: str = ""
     change_collector: ChangeCollector = field(default_factory=ChangeCollector)
+    serves_versions: bool | None = None  # None if it was not read
     lacks_domain_name_service: bool = False
     long_mount_caches: Mapping[str, str] = field(default_factory=dict)
     failed_imports: tuple[FailedImport, ...] = ()
@@ -693,6 +694,7 @@ class ShareState:
         uses_round_trips: The profile's `round_trips`. Plans then also create what round trips need.
         failing_shares: Unused. Stored states of earlier releases have it.
         outdated_shares: The shares that lack settings which they need today.
+        exposed_snapshot_volumes: The volumes whose snapshots users can open directly.
         stock_homes_nodes: The CTDB nodes that have Debian's unchanged `[homes]` section.
         sessions_kept_from: The Unix time at which the sessions were read, if they are too many for every poll. Else 0.
     """
@@ -711,6 +713,7 @@ class ShareState:
     stock_homes_nodes: tuple[str, ...] = ()
     sessions_kept_from: float = 0.0
     home_folders: tuple[HomeFolderReport, ...] = ()
+    exposed_snapshot_volumes: tuple[str, ...] = ()
 
     def without_activity(self) -> ShareState:
         """Leave out the sessions and NFS clients, and round all usage down to steps of 5 %."""

@@ -1,7 +1,4 @@
-"""Mount the GlusterFS volumes that hold shares, now and at every boot.
-
-A mount is named like its volume, except for the second one of `snapshot_mount_name`.
-"""
+"""Mount the GlusterFS volumes that hold shares, now and at every boot."""
 
 from __future__ import annotations
 
@@ -56,7 +53,7 @@ StartLimitIntervalSec=0
 
 [Service]
 Type=forking
-ExecStart={_CLIENT} {{options}} --volfile-id=/{{volume}} {MOUNT_ROOT}/%i
+ExecStart={_CLIENT} {{options}} --volfile-id=/%i {MOUNT_ROOT}/%i
 ExecStartPost=/usr/bin/test -d {MOUNT_ROOT}/%i
 ExecStopPost=-/bin/umount --lazy {MOUNT_ROOT}/%i
 Restart=always
@@ -72,10 +69,7 @@ _IS_MOUNTED = (
 
 
 def snapshot_mount_name(volume: str) -> str:
-    """Return the name of the read-only mount through which Samba reads the volume's snapshots.
-
-    With GlusterFS 11.1, only root can open `.snaps` on a mount that has the option `acl`.
-    """
+    """Return the name of the second mount through which earlier releases let Samba read the volume's snapshots."""
     return volume + _SNAPSHOT_SUFFIX
 
 
@@ -92,25 +86,19 @@ def mount_unit(name: str) -> str:
     return f"nascluster-mount@{name}.service"
 
 
-def mount_steps(name: str, nodes: Iterable[str]) -> tuple[Step, ...]:
+def mount_steps(volume: str, nodes: Iterable[str]) -> tuple[Step, ...]:
     """Return the steps that set up the mount on these members of the pool. They are safe to repeat."""
-    volume = volume_of_mount(name)
-    names = {"volume": volume, "path": mount_point(name)}
+    names = {"volume": volume, "path": mount_point(volume)}
     title = _("Mount volume {volume} at {path}").format(**names)
-    unit = mount_unit(name)
-    if name == volume:
-        file = mount_unit("")  # The template for all volumes
-        options = " ".join(f"--{option}" for option in ("acl", *UNCACHED_OPTIONS))
-        content = _UNIT.format(options=options, volume="%i").encode()
-    else:
-        file = unit
-        content = _UNIT.format(options="--read-only", volume=volume).encode()
+    unit = mount_unit(volume)
+    options = " ".join(f"--{option}" for option in ("acl", *UNCACHED_OPTIONS))
+    content = _UNIT.format(options=options).encode()
     script = with_replace_file(load_script("share", "mount.sh"))
-    path = f"{_UNIT_DIRECTORY}/{file}"
-    mount = shell(script, mount_point(name), unit, path, str(len(content)), stdin=content, timeout=120.0)
+    path = f"{_UNIT_DIRECTORY}/{mount_unit('')}"  # The template for all volumes
+    mount = shell(script, mount_point(volume), unit, path, str(len(content)), stdin=content, timeout=120.0)
     is_mounted = command_succeeds(
         _("Volume {volume} is mounted at {path}").format(**names),
-        shell(_IS_MOUNTED, mount_point(name), volume, unit),
+        shell(_IS_MOUNTED, mount_point(volume), volume, unit),
         timeout=90.0,
     )
     steps = (Step(title, node, mount, driver="nodes", driver_args=SHOW_STDIN) for node in nodes)

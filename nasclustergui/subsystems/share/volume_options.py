@@ -71,11 +71,10 @@ def cache_corrections_step(volume: str, node: str, corrections: Mapping[str, str
     return step.with_postconditions(_options_are_set(description, volume, corrections))
 
 
-def serve_snapshots_step(volume: str, node: str) -> Step:
-    """Return the step that provides `.snaps`. Without open-behind, the bricks check a file's ACL at every open."""
-    options = {"features.uss": "on", "performance.open-behind": "off"}
-    title = _("Let clients read the snapshots of {volume}").format(volume=volume)
-    description = _("Volume {volume} shows its snapshots in .snaps").format(volume=volume)
+def hide_snapshots_step(volume: str, node: str, title: str) -> Step:
+    """Return the step that removes `.snaps` from every directory."""
+    options = {"features.uss": "off"}
+    description = _("Volume {volume} has no .snaps").format(volume=volume)
     step = Step(title, node, _change_command("set", volume, options), driver="nodes")
     return step.with_postconditions(_options_are_set(description, volume, options))
 

@@ -24,6 +24,7 @@ from contextlib import suppress
 from acl_entries import DEFAULT, FILES, FOLDERS, INHERIT_ONLY, INHERITED, NO_PROPAGATE, PROTECTED, entry
 from narrower import PosixNarrowing, WindowsNarrowing
 from nascluster_node.access_history import record_permissions
+from nascluster_node.commands import run_command
 from nascluster_node.mounts import mount_at
 from nascluster_node.names import SNAPSHOTS, is_internal_name
 from tree_job import FinishedFiles, TreeJob, report, require_no_job_at
@@ -32,6 +33,7 @@ OPEN_FLAGS = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
 MAX_LISTED = 1000
 ESTIMATE_AFTER_SECONDS = 3
 SUBVOLUME_INODE = 256
+VERSIONS_PROGRAM = "/usr/local/lib/nascluster-versions/nascluster-versions"
 BINDINGS_MISSING = 3  # An exit status
 # On a folder, as JSON, until its contents have followed: who has lost rights, and an interrupted job's ACL "before".
 PENDING = "trusted.nascluster.pending-acl"
@@ -445,6 +447,12 @@ def close_to_others(job, share, path):
     acls.write(fd, acls.limit_others(acls.read(fd), stat.S_IXOTH if mount_at(propagation.top) else 0))
 
 
+def note_for_previous_versions(folder):
+    """Let the new permissions bound the folder's earlier versions even if it is deleted before the next snapshot."""
+    if os.path.exists(VERSIONS_PROGRAM):
+        run_command("/usr/bin/python3", "-IBXutf8", VERSIONS_PROGRAM, "note-rights", folder, check=False)  # May be full
+
+
 def main(arguments):
     is_stop = arguments[0] == "stop"
     action, share_json, path, *acl_jsons = arguments[1:] if is_stop else arguments
@@ -460,6 +468,7 @@ def main(arguments):
     elif action == "set":
         require_no_job_at(folder)
         set_acl(share, path, *expected)
+        note_for_previous_versions(folder)
     else:
         work = close_to_others if action == "close" else propagate
         job.start_and_follow(lambda: work(job, share, path, *expected))

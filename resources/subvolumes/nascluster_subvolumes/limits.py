@@ -15,7 +15,7 @@ from nascluster_node.names import SNAPSHOTS
 from nascluster_node.nested_subvolumes import child_subvolumes
 from nascluster_node.quota_groups import disable_unused_quotas, enforce_limits, lift_limit
 
-from nascluster_subvolumes.volume import make_directory, require_subvolume
+from nascluster_subvolumes.volume import close_snapshots, require_subvolume
 
 _FORMAT = 1
 
@@ -56,6 +56,6 @@ def _read_wanted(volume: str) -> dict[Path, int]:
 
 
 def _write_wanted(volume: str, wanted: dict[Path, int]) -> None:
-    make_directory(_limits_file(volume).parent, 0o711)
+    close_snapshots(volume)
     limits = {subvolume_id(path): size for path, size in wanted.items()}
     write_json(_limits_file(volume), {"format": _FORMAT, "limits": limits}, mode=0o600)

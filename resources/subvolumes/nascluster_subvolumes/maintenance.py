@@ -12,7 +12,7 @@ from nascluster_node.files import write_json
 
 from nascluster_subvolumes import limits, snapshots
 from nascluster_subvolumes.schedules import Schedule, parse_schedules
-from nascluster_subvolumes.volume import RUNTIME, changing, require_held
+from nascluster_subvolumes.volume import RUNTIME, changing, close_snapshots, require_held
 
 _REGISTRY_SECONDS = 45
 
@@ -25,6 +25,8 @@ def maintain_held_volumes() -> None:
         try:
             with changing(volume):
                 limits.enforce(volume)
+                if failover.snapshot_directory(volume, "").parent.exists():
+                    close_snapshots(volume)
         except OSError as error:
             limit_error = str(error)
         result = RUNTIME / f"{volume}.json"

@@ -10,23 +10,20 @@ from pathlib import Path
 from nascluster_node import failover
 from nascluster_node.commands import run_command
 from nascluster_node.failover_snapshots import TIME_FORMAT, Snapshot, list_snapshots
-from nascluster_node.names import SNAPSHOTS
 from nascluster_node.nested_subvolumes import child_subvolumes, delete_with_children
 
-from nascluster_subvolumes.volume import make_directory, require_subvolume
+from nascluster_subvolumes.volume import close_snapshots, make_directory, require_subvolume
 
 _INCOMPLETE = ".incomplete-"  # Neither Samba nor `list_snapshots` takes such a name for that of a snapshot.
 _PLACEHOLDER_INODE = 2
 
 
 def prepare_directory(volume: str, subvolume: str) -> None:
-    """Samba lists a share's snapshots as the user, who must not see which other shares have some."""
     require_subvolume(volume, subvolume)
-    top = failover.mount_point(volume) / SNAPSHOTS
+    close_snapshots(volume)
     directory = failover.snapshot_directory(volume, subvolume)
-    for parent in dict.fromkeys((top, directory.parent)):
-        make_directory(parent, 0o711)
-    make_directory(directory, 0o755)
+    for folder in (directory.parent, directory):
+        make_directory(folder)
 
 
 def create(volume: str, subvolume: str, label: str) -> str:

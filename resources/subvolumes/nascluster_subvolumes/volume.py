@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from nascluster_node import failover
+from nascluster_node.names import SNAPSHOTS
 
 RUNTIME = Path("/run/nascluster-subvolumes")
 
@@ -35,13 +36,18 @@ def require_subvolume(volume: str, subvolume: str) -> Path:
     return path
 
 
-def make_directory(path: Path, mode: int) -> None:
+def close_snapshots(volume: str) -> None:
+    """Snapshots have their earlier permissions, so users get them only through nascluster-versions."""
+    make_directory(failover.mount_point(volume) / SNAPSHOTS)
+
+
+def make_directory(path: Path) -> None:
     """Create a directory for root, without the group and the ACL that it would inherit from a share."""
     path.mkdir(mode=0o700, exist_ok=True)
     status = path.lstat()
     if path.is_symlink() or status.st_uid != 0:
         raise OSError(f"{path} was not created by root. Rename it.")
-    if status.st_mode & 0o7777 != mode:
+    if status.st_mode & 0o7777 != 0o700:
         for name in {"system.posix_acl_access", "system.posix_acl_default"}.intersection(os.listxattr(path)):
             os.removexattr(path, name)
-        path.chmod(mode)
+        path.chmod(0o700)

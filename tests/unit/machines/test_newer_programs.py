@@ -66,6 +66,7 @@ from nasclustergui.subsystems.share.home_folders.steps import installation_steps
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
 from nasclustergui.subsystems.share.subvolumes.steps import installation_steps
+from nasclustergui.subsystems.share.versions.steps import version_service_steps
 from tests.plans import share_import
 from tests.recorded import pools
 from tests.recorded.gluster_troubles import SNAPSHOT_BRICK
@@ -165,6 +166,7 @@ CHANGES: dict[NodeProgram, Callable[[], Iterable[Step]]] = {
     catalog.FAILOVER_AGENT: lambda: agent_installation_steps("node1"),
     catalog.SUBVOLUME_MAINTENANCE: lambda: installation_steps("node1"),
     catalog.USER_LIMITS: lambda: user_limit_steps(["node1"]),
+    catalog.PREVIOUS_VERSIONS: lambda: version_service_steps(["node1"]),
     catalog.FAILOVER_RESCUE: lambda: plan_rescue(ONE_LEFT, "lab").steps,
     catalog.FILE_IMPORT: create_import,
     catalog.BACKUP_RUNNER: prepare_backup_node,

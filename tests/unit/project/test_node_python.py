@@ -97,6 +97,7 @@ def test_every_module_loads_on_the_real_interpreter(tmp_path: Path) -> None:
         "share_import",
         "subvolumes",
         "verify",
+        "versions",
     )
     shared_path = os.pathsep.join(str(RESOURCES / name) for name in shared)
     failures = {}

@@ -26,6 +26,7 @@ from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.permissions.acl_evaluation import check_posix_acl
 from nasclustergui.subsystems.share.permissions.model import Acl
 from nasclustergui.subsystems.share.smb.access import Identity, unix_identities
+from nasclustergui.subsystems.share.storage.version_parameters import reads_snapshots_directly
 from nasclustergui.subsystems.share.users.model import NON_SYSTEM_ID_RANGE
 
 
@@ -71,7 +72,7 @@ def grants_through(points: Iterable[EntryPoint], target: EntryPoint) -> Iterator
                 yield replace(
                     grant, folder_rights=folder_rights(acl, identity, grant.rights) if acl and identity else None
                 )
-            if "shadow_copy2" in modules and grant.rights.can_read:  # Snapshots keep their earlier permissions.
+            if point.share and reads_snapshots_directly(point.share) and grant.rights.can_read:
                 yield replace(grant, route=Route.PREVIOUS_VERSIONS, rights=Rights.READ)
 
 

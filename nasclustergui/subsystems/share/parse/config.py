@@ -116,6 +116,7 @@ class NodeConfig:
     own_announcers: tuple[str, ...] = ()
     journal_filter: str = ""
     change_collector: ChangeCollector = field(default_factory=ChangeCollector)
+    serves_versions: bool | None = None
     lacks_domain_name_service: bool = False
     failed_imports: tuple[FailedImport, ...] = ()
     unfinished_imports: tuple[UnfinishedImport, ...] = ()
@@ -155,6 +156,7 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
             for item in data.get("unrepaired_imports", ())
         ),
         journal_filter=parse_journal_filter(data.get("journal", {})),
+        serves_versions=data.get("serves_versions"),
         change_collector=ChangeCollector(**data.get("change_collector", {})),
         has_passdb_failed=False,
     )

@@ -135,6 +135,6 @@ def _long_caches(clients: Mapping[str, Mapping[str, str]]) -> Iterator[tuple[str
 def _parse_mounts(lines: Iterable[str], *, is_mounted: bool) -> Iterator[VolumeMount]:
     for line in lines:
         source, path = (re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), word) for word in line.split()[:2])
-        if not source.startswith("#"):
+        if not source.startswith("#") and not path.startswith("/run/nascluster-versions-"):  # Those last a moment.
             volume, _slash, directory = source.rpartition(":")[2].strip("/").partition("/")
             yield VolumeMount(volume, path.rstrip("/"), is_mounted=is_mounted, directory=directory)

@@ -15,6 +15,7 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.text import printable
 from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
+from nasclustergui.subsystems.share.access.bins import folder_bin_steps
 from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
@@ -34,6 +35,7 @@ from nasclustergui.subsystems.share.permissions.precaution import Precaution, pl
 from nasclustergui.subsystems.share.permissions.storage import share_storage, storage_nodes
 from nasclustergui.subsystems.share.permissions.texts import acl_text
 from nasclustergui.subsystems.share.smb.affected import endpoints_sharing_files
+from nasclustergui.subsystems.share.storage.version_parameters import reads_snapshots_directly
 
 
 @rebuildable_from_fresh_state
@@ -73,6 +75,7 @@ def plan_set_permissions(
             precaution = plan_precaution(state, share, snapshots, cluster)
     if not steps:
         raise AlreadyInEffect(_("The folder already has these permissions."))
+    steps += folder_bin_steps(state, share, folder)
     effect = _("The new permissions decide who can open and change {path}, but not what is already in it.")
     undo = _("Undo the change in the audit log.")
     if recursive:
@@ -175,10 +178,8 @@ def _consequences(
     if others := _overlapping_names(state, share, directory):
         title = _("These shares and exports are affected too: {names}").format(names=summarize_names(others))
         yield Consequence(Severity.WARN, title)
-    if any(other.volume == share.volume and "shadow_copy2" in other.vfs_modules for other in state.shares):
-        text = _("Snapshots keep their earlier permissions, and POSIX ACLs apply to them only in part.")
-        if share.is_on_failover_volume:
-            text = _("Snapshots keep their earlier permissions.")
+    if any(reads_snapshots_directly(other) for other in state.shares if other.volume == share.volume):
+        text = _("Snapshots keep their earlier permissions.")
         yield Consequence(Severity.WARN, _("Previous versions may stay readable"), text)
     for parameter in filter(share.parameter_value, ("force user", "force group")):
         title = _("Entries for {name} apply to all users of the share").format(name=share.parameter_value(parameter))

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.share.guards import require_admin_node, require_al
 from nasclustergui.subsystems.share.home_folders.conflicts import has_subvolume_homes
 from nasclustergui.subsystems.share.home_folders.steps import installation_steps_for
 from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare, VolumeMount
-from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
+from nasclustergui.subsystems.share.mounts import mount_point, mount_steps
 from nasclustergui.subsystems.share.nfs.directory import directory_steps
 from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts
 from nasclustergui.subsystems.share.nfs.failover import require_server_for, with_needed_servers, with_volume_port
@@ -42,9 +42,11 @@ from nasclustergui.subsystems.share.smb.steps import (
     store_share_command,
 )
 from nasclustergui.subsystems.share.storage.lookup import storage_of
+from nasclustergui.subsystems.share.storage.version_parameters import checked_version_changes
 from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 from nasclustergui.subsystems.share.subvolumes.steps import missing_installation_steps
-from nasclustergui.subsystems.share.volume_options import serve_snapshots_step, volume_options_step
+from nasclustergui.subsystems.share.versions.steps import missing_version_service_steps
+from nasclustergui.subsystems.share.volume_options import volume_options_step
 
 _UNLESS_IT_EXISTS = """[ ! -d "$1" ] || exit 0
 [ -z "$2" ] || [ -e "$2" ] || btrfs subvolume create "$2" || exit
@@ -63,12 +65,10 @@ def volume_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
         if unmounted := [node.name for node in nodes if not node.is_on_mounted_volume(mount_point(volume))]:
             yield volume_options_step(volume, admin_node)
             yield from mount_steps(volume, unmounted)
-    specs = [share_spec(share) for share in saved.shares if not share.is_on_failover_volume]
-    if specs:
+    if not all(share.is_on_failover_volume for share in saved.shares):
         yield from clustered_lock_steps(state, admin_node).steps
-    for volume in sorted({spec.volume for spec in specs if spec.previous_versions}):
-        yield serve_snapshots_step(volume, admin_node)
-        yield from mount_steps(snapshot_mount_name(volume), names)
+    if any(share_spec(share).previous_versions for share in saved.shares):
+        yield from missing_version_service_steps(state)
     yield from missing_guard_steps(state, saved.shares).steps
     yield from cleaner_steps_for(saved.shares, names)
     if any(map(has_change_log, saved.shares)):
@@ -87,8 +87,6 @@ def missing_directory_steps(state: ShareState, saved: SavedServer) -> Iterator[S
         if share.directory and "%" not in share.directory:
             step = directory_step(node.name, volume_root(state, share.volume), _path(state, share), share_spec(share))
             yield _unless_it_exists(state, share, step)
-        if storage.is_failover and share_spec(share).previous_versions:
-            yield from storage.previous_versions_steps(share, admin_node)
     for export in saved.exports:
         if export.directory:
             yield from (_unless_it_exists(state, export, step) for step in directory_steps(state, export, owner=""))
@@ -126,6 +124,7 @@ def serving_steps(state: ShareState, saved: SavedServer, nfs: NfsSetupFacts) -> 
 def _share_steps(state: ShareState, share: SmbShare, permissions: tuple[str, ...]) -> Iterator[Step]:
     """The permissions come first, so that the share is never open without them."""
     node = require_registry_node(state).name
+    share = replace(share, parameters={**share.parameters, **checked_version_changes(share)})
     require_modules(state, share.vfs_modules)
     existing = state.find_share(share.name)
     name = existing.name if existing else share.name

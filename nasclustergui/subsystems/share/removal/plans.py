@@ -27,6 +27,7 @@ from nasclustergui.subsystems.share.setup.model import SmbNodeFacts, SmbSetupFac
 from nasclustergui.subsystems.share.setup.steps import leave_steps
 from nasclustergui.subsystems.share.smb.bin_guard import guard_removal_step
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
+from nasclustergui.subsystems.share.versions.steps import version_service_removal_step
 
 SAVED_SHARES_FILE = "/var/lib/nascluster/removed-shares.conf"
 _HOLDS_NONE = 'for address; do ! ip -o addr show to "${address%/*}" | grep . >&2 || exit; done'
@@ -107,6 +108,8 @@ def _node_steps(state: ShareState, node: SmbNodeFacts) -> Iterator[Step]:
     yield change_log_removal_step(node.name)
     if any(share.has_user_directories for share in state.shares):
         yield program_removal_step(node.name)
+    if any(each.serves_versions for each in state.nodes):
+        yield version_service_removal_step(node.name)
     if node.share_node.domain:
         yield dns_renewal_removal_step(node.name)
     stop, *others = leave_steps(node)

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.share.failover.facts import PACKAGES as FAILOVER_P
 from nasclustergui.subsystems.share.failover.steps import failover_member_steps
 from nasclustergui.subsystems.share.failover.validation import require_capable_holder
 from nasclustergui.subsystems.share.home_folders.steps import installation_steps_for
-from nasclustergui.subsystems.share.mounts import mount_steps, unmount_command, volume_of_mount
+from nasclustergui.subsystems.share.mounts import mount_steps, unmount_command
 from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
 from nasclustergui.subsystems.share.setup import steps, validation
 from nasclustergui.subsystems.share.setup.consequences import setup_consequences
@@ -31,6 +31,7 @@ from nasclustergui.subsystems.share.setup.model import SAMBA_BACKUP_DIR, SmbClus
 from nasclustergui.subsystems.share.smb.bin_guard import guard_installation_steps
 from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps_for
 from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
+from nasclustergui.subsystems.share.versions.steps import version_service_steps_for
 from nasclustergui.subsystems.share.volume_options import volume_options_step, with_options_undo
 
 
@@ -149,7 +150,7 @@ def member_mount_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequ
     """Mount the volume of the cluster lock, and all volumes that the members mount."""
     wanted = {spec.volume, *(volume for member in facts.ctdb_members for volume in member.enabled_mount_names)}
     for name in sorted(wanted):
-        volume = facts.volumes.get(volume_of_mount(name))
+        volume = facts.volumes.get(name)
         if volume is None:
             continue
         for step in mount_steps(name, [node.name for node in joining]):
@@ -170,6 +171,7 @@ def member_cleaner_steps(facts: SmbSetupFacts, joining: Sequence[SmbNodeFacts]) 
     shares = facts.share_state.shares if facts.share_state else ()
     yield from cleaner_steps_for(shares, names) or guard_installation_steps(names)
     yield from new_member_log_steps(shares, names)
+    yield from version_service_steps_for(shares, names)
     yield from installation_steps_for(shares, names)
 
 

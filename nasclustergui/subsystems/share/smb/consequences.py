@@ -59,11 +59,6 @@ def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
         title = _("Scheduled snapshots of {volume} appear as previous versions").format(volume=spec.volume)
         text = _("The volume needs a snapshot schedule, and the snapshots must be activated (activate-on-create).")
         yield Consequence(Severity.INFO, title, text)
-        text = _(
-            "Samba reads them through a second, read-only mount of the volume, which the nodes' local users can also "
-            "reach. There, an ACL grants nothing, and a directory's ACL may not keep users out."
-        )
-        yield Consequence(Severity.WARN, _("Previous versions honor file modes, but POSIX ACLs only in part"), text)
 
 
 def _security_consequences(current: ShareSpec, spec: ShareSpec) -> Iterator[Consequence]:

@@ -25,7 +25,7 @@ from nasclustergui.subsystems.share.domain.endpoints import (
 )
 from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
-from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name, volume_root
+from nasclustergui.subsystems.share.mounts import volume_root
 from nasclustergui.subsystems.share.probes import (
     ServiceAddress,
     directory_interval,
@@ -49,6 +49,7 @@ from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
 from nasclustergui.subsystems.share.smb.parameters import parse_list, preset_modules
 from nasclustergui.subsystems.share.storage.failover import FILE_ID_MODULE
 from nasclustergui.subsystems.share.storage.lookup import storage_of
+from nasclustergui.subsystems.share.storage.version_parameters import SNAPSHOT_DIRECTORY, UNIT, has_checked_versions
 
 _MAX_IDENTITIES = 30
 _SMB1_PROTOCOLS = ("core", "coreplus", "lanman1", "lanman2", "nt1")
@@ -159,8 +160,7 @@ def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterato
             yield _vfs_probe(node, share)
     elif share.uses_libgfapi_in_pool and share.directory and "%" not in share.path and not share.may_create_directory:
         yield _unmounted_directory_probe(node, share)
-    volume = state.volumes.get(share.volume)
-    if volume and volume.serves_snapshots and node.is_on_mounted_volume(share.parameter_value("shadow:snapdir")):
+    if node.serves_versions:
         yield from previous_versions_probes(node, share)
     yield from _preexec_probes(node, share)
 
@@ -246,21 +246,15 @@ def directory_user_probes(node: ShareNode, share: SmbShare, *, write: bool) -> I
 
 
 def previous_versions_probes(node: ShareNode, share: SmbShare) -> Iterator[Probe]:
-    mount = snapshot_mount_name(share.volume)
-    path = share.parameter_value("shadow:snapdir")
-    if "shadow_copy2" in share.vfs_modules and path.startswith(f"{mount_point(mount)}/"):
-        advice = _(
-            "Check the volume's snapshot daemon. If it runs, stop {unit} on every node, "
-            "and turn the share's previous versions off and on again."
-        )
+    if has_checked_versions(share):
         yield _program_probe(
             "shares.can_list",
             _("The snapshot directory of SMB share {name}").format(name=share.name),
-            {"path": path},
+            {"path": share.parameter_value(SNAPSHOT_DIRECTORY)},
             node=node.name,
             is_advisory=True,
-            explained_by=(*_fault_causes(node, share), *volume_causes(share.volume)),
-            advice=advice.format(unit=mount_unit(mount)),
+            explained_by=(*_fault_causes(node, share), *volume_causes(share.volume), f"share/versions/{node.name}"),
+            advice=_("Check the service {unit}.").format(unit=UNIT),
         )
 
 

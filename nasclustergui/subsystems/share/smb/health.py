@@ -16,12 +16,12 @@ from nasclustergui.subsystems.share.availability import (
 )
 from nasclustergui.subsystems.share.ctdb.health import OUTAGE_PROBLEM_KEY, show_nodes_action
 from nasclustergui.subsystems.share.model import LocalUser, ShareNode, ShareState, SmbShare
-from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT
 from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason, reached_connection_limit
 from nasclustergui.subsystems.share.smb.bin_guard import bin_guard_problems
-from nasclustergui.subsystems.share.smb.parameters import SNAPSHOT_DELIMITER, share_spec
+from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.recycle_bins import CLEANER_UNIT
+from nasclustergui.subsystems.share.storage.version_parameters import SNAPSHOT_DELIMITER
 from nasclustergui.subsystems.share.users.model import NON_SYSTEM_ID_RANGE, is_id_reservation
 
 
@@ -299,16 +299,6 @@ def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare
                 caused_by_problems=(f"share/volumes/{volume}/unavailable",),
                 fails_clients=not is_stopped,
             )
-        elif affected := [share for share in shares if _lacks_snapshot_mount(state, node, share)]:
-            yield Problem(
-                key=f"share/volumes/{volume}/versions/{node.name}",
-                severity=Severity.WARN,
-                title=_("{node} shows no previous versions of volume {volume}").format(node=node.name, volume=volume),
-                advice=(_("Check the service {unit}.").format(unit=mount_unit(snapshot_mount_name(volume))),),
-                action=_show_action(affected[0]),
-                subject=node.name,
-                silenced_with_nodes=(node.name,),
-            )
 
 
 def _consistency_problems(state: ShareState, volume: str, shares: list[SmbShare]) -> Iterator[Problem]:
@@ -324,12 +314,6 @@ def _consistency_problems(state: ShareState, volume: str, shares: list[SmbShare]
             action=Action("share.setup", subject="", label=_("Set up clustered SMB…")),
             subject=volume,
         )
-
-
-def _lacks_snapshot_mount(state: ShareState, node: ShareNode, share: SmbShare) -> bool:
-    path = mount_point(snapshot_mount_name(share.volume))
-    is_missing = share.parameter_value("shadow:snapdir").startswith(path) and not node.is_on_mounted_volume(path)
-    return is_missing and node.name in serving_nodes(state, share)
 
 
 def _uncoordinated_servers(state: ShareState, shares: list[SmbShare]) -> list[str]:

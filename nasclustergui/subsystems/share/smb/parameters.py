@@ -19,7 +19,6 @@ from nasclustergui.subsystems.share.model import (
     SmbShare,
     parse_smb_bool,
 )
-from nasclustergui.subsystems.share.mounts import mount_point, snapshot_mount_name
 from nasclustergui.subsystems.share.smb.bin_parameters import (
     REPOSITORY,
     ROOT_PREEXEC,
@@ -30,11 +29,10 @@ from nasclustergui.subsystems.share.smb.bin_parameters import (
     with_global_command,
 )
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.storage.version_parameters import version_parameters
 from nasclustergui.subsystems.share.subvolumes import parameters as subvolume_parameters
 from nasclustergui.subsystems.share.tuning.profiles import ASK_SHARE_MODE, DEFAULT_SHARE_PARAMETERS
 
-# Scheduled snapshots are named auto-VOLUME-daily_20270131-0200 (or hourly, weekly). Samba splits the name here.
-SNAPSHOT_DELIMITER = "ly_20"
 # Samba ignores these. They tell the restrictions that a plan has set from those that may be mistakes.
 INTENDED_READ_ONLY = "nascluster:readonly"
 INTENDED_NETWORKS = "nascluster:networks"
@@ -254,7 +252,7 @@ def _managed_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
         **_optional(_COMMON_GROUP, enabled=spec.common_group),
         **bin_parameters(share, spec),
         RECYCLE_DAYS: str(spec.recycle_days) if spec.recycle_bin and spec.recycle_days else "",
-        **_optional(_snapshot_parameters(share), enabled=spec.previous_versions),
+        **_optional(version_parameters(share), enabled=spec.previous_versions),
         "admin users": _format_list(spec.admins),
         ENCRYPTION: "required" if spec.require_encryption else "",
         SIZE_LIMIT: str(spec.size_limit or ""),
@@ -309,16 +307,3 @@ def _with_module(modules: list[str], module: str, *, enabled: bool, below: tuple
         return modules
     above = list(takewhile(lambda other: other in below, modules))
     return [*above, module, *modules[len(above) :]]  # The module for GlusterFS must stay the last.
-
-
-def _snapshot_parameters(share: SmbShare) -> dict[str, str]:
-    if share.is_on_failover_volume:
-        return subvolume_parameters.previous_versions_parameters(share)
-    mounted = posixpath.join(mount_point(snapshot_mount_name(share.volume)), share.directory, SNAPSHOTS)
-    return {
-        "shadow:mountpoint": share.path.rstrip("/") or "/",  # GlusterFS has `.snaps` in every directory.
-        "shadow:snapdir": SNAPSHOTS if share.uses_libgfapi else mounted,
-        "shadow:snapprefix": "^auto-",
-        "shadow:delimiter": SNAPSHOT_DELIMITER,
-        "shadow:format": "ly_%Y%m%d-%H%M",
-    }

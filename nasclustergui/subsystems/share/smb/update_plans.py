@@ -23,8 +23,17 @@ from nasclustergui.subsystems.share.smb.consequences import temporary_files_cons
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
 from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes, stock_homes_step
 from nasclustergui.subsystems.share.smb.updates import POSIX_LOCKING, parameter_updates, posix_locking_change
+from nasclustergui.subsystems.share.storage.version_parameters import SNAPSHOT_DIRECTORY
+from nasclustergui.subsystems.share.versions.consequences import version_update_consequences
+from nasclustergui.subsystems.share.versions.steps import missing_version_service_steps
 
-_LONG_PARAMETERS = (*BIN_FILTERS, NO_VERSIONS, ROOT_PREEXEC, "full_audit:prefix")  # Too long for a title
+_LONG_PARAMETERS = (
+    *BIN_FILTERS,
+    NO_VERSIONS,
+    ROOT_PREEXEC,
+    "full_audit:prefix",
+    SNAPSHOT_DIRECTORY,
+)  # Too long for a title
 
 
 @rebuildable_from_fresh_state
@@ -39,13 +48,15 @@ def plan_update_share(state: ShareState, name: str, cluster: str) -> Plan:
     updated = replace(share, parameters={**share.parameters, **changed})
     log = prepare_change_log(state, share, updated)
     steps = list(log.steps)
+    if SNAPSHOT_DIRECTORY in updates:
+        steps += missing_version_service_steps(state)
     for parameter, value in updates.items():
         step = share_parameter_step(node, share, parameter, value)
         if parameter in _LONG_PARAMETERS:
             text = _("Store {name} in Samba's registry") if value else _("Remove {name} from Samba's registry")
             step = replace(step, title=text.format(name=parameter))
         steps.append(step)
-    consequences = list(log.consequences)
+    consequences = [*log.consequences, *version_update_consequences(share)]
     if BIN_FILTERS.keys() & updates.keys():
         consequences.append(temporary_files_consequence())
     if POSIX_LOCKING in changed:

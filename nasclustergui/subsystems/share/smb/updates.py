@@ -21,6 +21,8 @@ from nasclustergui.subsystems.share.smb.bin_parameters import (
 )
 from nasclustergui.subsystems.share.smb.parameters import has_application_defaults
 from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes
+from nasclustergui.subsystems.share.storage.lookup import volumes_with_open_snapshots
+from nasclustergui.subsystems.share.storage.version_parameters import checked_version_changes
 
 POSIX_LOCKING = "posix locking"
 
@@ -40,6 +42,8 @@ def parameter_updates(state: ShareState, share: SmbShare) -> Iterator[ParameterU
     if share.in_registry and command != without_bin_preparer(command):
         reason = _("It runs a program at each connection that is no longer needed.")
         yield ParameterUpdate(ROOT_PREEXEC, without_bin_preparer(command) or None, reason)
+    for name, setting in checked_version_changes(share).items():
+        yield ParameterUpdate(name, setting, _("Its previous versions are open to people who have lost access."))
     if can_leave_journal(state, share):
         reason = _("Its deletions are logged only in the journal, where “Who changed this?” cannot find them.")
         for name, setting in audit_parameters(share).items():
@@ -84,6 +88,7 @@ def _bin_updates(state: ShareState, share: SmbShare) -> Iterator[ParameterUpdate
 def with_outdated_settings(state: ShareState) -> ShareState:
     """Note what needs an update in the state, so that a recording is judged as it was when it was made."""
     outdated = tuple(share.name for share in state.shares if any(parameter_updates(state, share)))
+    state = replace(state, exposed_snapshot_volumes=volumes_with_open_snapshots(state))
     return replace(state, outdated_shares=outdated, stock_homes_nodes=tuple(nodes_with_stock_homes(state)))
 
 

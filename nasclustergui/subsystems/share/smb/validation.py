@@ -15,7 +15,8 @@ from nasclustergui.core.units import parse_size
 from nasclustergui.subsystems.share.model import ShareNode
 from nasclustergui.subsystems.share.reserved import is_probe_share
 from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES, MAX_RECYCLE_DAYS, SharePurpose, ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import ENCRYPTION, SNAPSHOT_DELIMITER, is_required
+from nasclustergui.subsystems.share.smb.parameters import ENCRYPTION, is_required
+from nasclustergui.subsystems.share.storage.version_parameters import SNAPSHOT_DELIMITER
 from nasclustergui.subsystems.share.users.model import NON_SYSTEM_ID_RANGE
 
 MAX_NAME_BYTES = 80

@@ -19,6 +19,7 @@ FILE_ID_MODULE = "fileid"
 # btrfs assigns new device numbers at each mount, so a file's ID could equal that of a file on another node. Despite its
 # name, this adds the node to the ID and disables no lock: all clients of the volume are on one node.
 FILE_ID_PARAMETERS = {"fileid:algorithm": "next_module", "fileid:nolock_all_inodes": "yes"}
+_FIRST_VERSION_CLOSING_SNAPSHOTS = 3  # Of nascluster-subvolumes
 _CREATE_SUBVOLUME = 'mountpoint "$1" >&2 && umask 022 && { [ -e "$2" ] || btrfs subvolume create "$2"; }'
 
 
@@ -71,6 +72,17 @@ class FailoverStorage(ShareStorage):
         from nasclustergui.subsystems.share.subvolumes.steps import previous_versions_steps
 
         return previous_versions_steps(self.state, share)
+
+    def has_open_snapshots(self) -> bool:
+        volume = self.state.require_failover_volume(self.volume)
+        report = volume.subvolume_report
+        has_snapshots = any(subvolume.snapshots for subvolume in (volume.subvolumes or {}).values())
+        return has_snapshots and report is not None and report.program_version < _FIRST_VERSION_CLOSING_SNAPSHOTS
+
+    def close_snapshots_steps(self, title: str) -> list[Step]:
+        from nasclustergui.subsystems.share.subvolumes.steps import close_snapshots_steps
+
+        return close_snapshots_steps(self.state, self.volume, title)
 
     def size_limit_change(self, directory: str, size: int, quotas: VolumeQuotas | None = None) -> SizeLimitChange:
         from nasclustergui.subsystems.share.subvolumes.limit_plans import size_limit_change

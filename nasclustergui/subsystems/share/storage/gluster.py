@@ -12,15 +12,17 @@ from nasclustergui.core.objects import volume_path
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.scripts import shell
+from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.failover.local_locks import clustered_lock_steps
-from nasclustergui.subsystems.share.guards import require_all_members
+from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import ShareNode, SmbShare
-from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
+from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.probes import volume_causes
 from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, SizeLimitChange, StorageFeature
+from nasclustergui.subsystems.share.storage.version_parameters import has_unchecked_versions
 from nasclustergui.subsystems.share.volume_options import (
-    serve_snapshots_step,
+    hide_snapshots_step,
     volume_options_consequence,
     volume_options_step,
 )
@@ -101,15 +103,34 @@ class GlusterStorage(ShareStorage):
         return [step.with_postconditions(command_succeeds(_("{path} has no quota").format(path=path), is_gone))]
 
     def previous_versions_steps(self, share: SmbShare, admin_node: ShareNode) -> list[Step]:
-        state = self.state
+        from nasclustergui.subsystems.share.versions.steps import missing_version_service_steps
+
+        if share.uses_libgfapi:
+            raise InvalidInput(_("Previous versions need a mounted volume, but this share uses libgfapi."))
         self._require_snapshot_support()
+        return list(missing_version_service_steps(self.state))
+
+    def has_open_snapshots(self) -> bool:
+        """A `.snaps` that the administrator has turned on is left alone."""
+        is_used = any(
+            share.gluster_volume == self.volume for share in filter(has_unchecked_versions, self.state.shares)
+        )
+        return (is_used and self.state.volumes[self.volume].serves_snapshots) or bool(self._nodes_with_snapshot_mount())
+
+    def close_snapshots_steps(self, title: str) -> list[Step]:
+        """The mounts go last, so that an interrupted run is still reported."""
         name = snapshot_mount_name(self.volume)
-        serve_snapshots = serve_snapshots_step(self.volume, admin_node.name)
-        is_mounted = all(other.is_on_mounted_volume(mount_point(name)) for other in state.clustered_nodes)
-        if not share.uses_libgfapi and not is_mounted:
-            return [serve_snapshots, *mount_steps(name, (member.name for member in require_all_members(state)))]
-        volume = state.volumes.get(self.volume)
-        return [] if volume and volume.serves_snapshots else [serve_snapshots]
+        unmount_title = _("Unmount {path}").format(path=mount_point(name))
+        nodes = self._nodes_with_snapshot_mount()
+        return [
+            hide_snapshots_step(self.volume, require_admin_node(self.state).name, title),
+            *(unit_step(node, unmount_title, UnitVerb.DISABLE_NOW, mount_unit(name)) for node in nodes),
+        ]
+
+    def _nodes_with_snapshot_mount(self) -> list[str]:
+        path = mount_point(snapshot_mount_name(self.volume))
+        readable = (node for node in self.state.clustered_nodes if not node.error)
+        return [node.name for node in readable if any(mount.path == path for mount in node.mounts)]
 
     def _require_snapshot_support(self) -> None:
         volumes = (volume for node in self.state.nodes for volume in node.volumes if volume.name == self.volume)

@@ -104,3 +104,11 @@ class ShareStorage(ABC):
     @abstractmethod
     def previous_versions_steps(self, share: SmbShare, admin_node: ShareNode) -> list[Step]:
         """Return the steps that are still needed before the share can show previous versions."""
+
+    @abstractmethod
+    def has_open_snapshots(self) -> bool:
+        """Return whether an earlier release has left the snapshots open to NFS clients, logins and shares."""
+
+    @abstractmethod
+    def close_snapshots_steps(self, title: str) -> list[Step]:
+        """Return the steps after which only root can open them."""

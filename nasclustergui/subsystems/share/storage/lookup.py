@@ -29,3 +29,11 @@ def shareable_volumes(state: ShareState) -> list[str]:
     """Return the volumes on which a share can be created. GlusterFS is the default, so its volumes come first."""
     started = (name for name, volume in state.volumes.items() if volume.is_started)
     return list(dict.fromkeys((*started, *state.failover_volumes)))
+
+
+def volumes_with_open_snapshots(state: ShareState) -> tuple[str, ...]:
+    storages = (
+        *(GlusterStorage(state, volume) for volume in state.volumes),
+        *(FailoverStorage(state, volume) for volume in state.failover_volumes),
+    )
+    return tuple(storage.volume for storage in storages if storage.has_open_snapshots())

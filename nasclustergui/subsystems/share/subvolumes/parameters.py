@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable
 
 from nasclustergui.core.snapshot_schedules import SCHEDULED_PREFIX, SchedulePeriod, SnapshotSchedule
-from nasclustergui.subsystems.share.failover.model import Subvolume, failover_mount_point, snapshot_directory
+from nasclustergui.subsystems.share.failover.model import Subvolume
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 
 SCHEDULES = "nascluster:snapshots"  # See resources/subvolumes/nascluster_subvolumes/schedules.py
@@ -42,17 +42,6 @@ def format_schedules(schedules: Iterable[SnapshotSchedule]) -> str:
     """Return the parameter's value, with a word PERIOD,KEEP,WEEKDAY,HH:MM for each schedule."""
     ordered = sorted(schedules, key=lambda schedule: list(SchedulePeriod).index(schedule.period))
     return " ".join(f"{each.period},{each.keep},{each.weekday},{each.hour:02}:{each.minute:02}" for each in ordered)
-
-
-def previous_versions_parameters(share: SmbShare) -> dict[str, str]:
-    subvolume = subvolume_name(share)
-    return {
-        "shadow:mountpoint": f"{failover_mount_point(share.volume)}/{subvolume}".rstrip("/"),
-        "shadow:snapdir": snapshot_directory(share.volume, subvolume),
-        "shadow:snapprefix": "^[A-Za-z0-9-]*$",
-        "shadow:delimiter": "_",
-        "shadow:format": "_%Y%m%d-%H%M%S",
-    }
 
 
 def size_parameters(share: SmbShare) -> dict[str, str]:

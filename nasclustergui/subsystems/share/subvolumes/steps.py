@@ -13,11 +13,17 @@ from nasclustergui.core.resources import load_script
 from nasclustergui.machines.programs.catalog import SUBVOLUME_MAINTENANCE
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.failover.model import FailoverVolume, Subvolume, snapshot_directory
+from nasclustergui.subsystems.share.failover.model import (
+    FailoverVolume,
+    Subvolume,
+    failover_mount_point,
+    snapshot_directory,
+)
 from nasclustergui.subsystems.share.guards import require_admin_node, require_mounted_volume
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
 from nasclustergui.subsystems.share.subvolumes.parameters import FREE_SPACE_PROGRAM, subvolume_name
+from nasclustergui.subsystems.share.versions.steps import missing_version_service_steps
 
 TIMER = "nascluster-subvolumes.timer"
 
@@ -73,4 +79,13 @@ def previous_versions_steps(state: ShareState, share: SmbShare) -> list[Step]:
     command = subvolume_command("prepare", volume.name, subvolume_name(share))
     exists = command_succeeds(_("{path} exists").format(path=path), Command(("test", "-d", path)))
     step = Step(_("Prepare the directory {path}").format(path=path), volume.holder, command, driver="nodes")
-    return [*preparation_steps(state, volume), step.with_postconditions(exists)]
+    return [*preparation_steps(state, volume), *missing_version_service_steps(state), step.with_postconditions(exists)]
+
+
+def close_snapshots_steps(state: ShareState, name: str, title: str) -> list[Step]:
+    volume = require_mounted_volume(state, name)
+    path = f"{failover_mount_point(name)}/{SNAPSHOTS}"
+    step = Step(title, volume.holder, subvolume_command("prepare", name, ""), driver="nodes")
+    description = _("Only root can open {path}").format(path=path)
+    is_closed = command_succeeds(description, Command(("stat", "--format=%a", path)), expected_output="700")
+    return [*missing_installation_steps(state, volume), step.with_postconditions(is_closed)]

@@ -11,6 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import AccessEffect, Consequence, Plan, Risk, Step, as_stage, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.subsystems.share.access.bins import membership_bin_steps
 from nasclustergui.subsystems.share.access.consequences import (
     access_consequences,
     login_consequences,
@@ -160,10 +161,11 @@ def plan_edit_user(
     consequences = [*revocation.consequences, *gains, *membership_consequences([name], new_groups)]
     left_groups = [group.name for group in left]
     effect = join_sentences(login_effect, effects.regrouping_effect([name], joined=new_groups, left=left_groups))
+    bin_steps = membership_bin_steps(state, losing=[name] if left else [], gaining=[name] if new_groups else [])
     plan = account_plan(
         title,
         cluster,
-        [*steps, *revocation.steps],
+        [*steps, *revocation.steps, *bin_steps],
         consequences,
         effect=effect or (effects.repair_effect() if groups else effects.naming_effect()),
         undo=_("Undo it in the audit log."),
@@ -337,7 +339,8 @@ def plan_edit_group(
         *access_consequences(state, after),
         *membership_consequences(joining, [name]),
     ]
-    all_steps = (*in_parallel(title, steps), *revocation.steps)
+    bin_steps = membership_bin_steps(state, losing=losing, gaining=joining)
+    all_steps = (*in_parallel(title, steps), *revocation.steps, *bin_steps)
     effect = join_sentences(
         effects.regrouping_effect(joining, joined=[name]), effects.regrouping_effect(leaving, left=[name])
     )
@@ -363,7 +366,8 @@ def plan_delete_group(state: ShareState, name: str, cluster: str) -> Plan:
     consequences = [*revocation.consequences, *access_consequences(state, after), Consequence(Severity.INFO, title)]
     undo = _("Create the group again with the same ID.")
     effect = effects.group_deletion_effect(name, group.memberships)
-    plan = account_plan(steps[0].title, cluster, [*steps, *revocation.steps], consequences, effect=effect, undo=undo)
+    steps += (*revocation.steps, *membership_bin_steps(state, losing=group.memberships))
+    plan = account_plan(steps[0].title, cluster, steps, consequences, effect=effect, undo=undo)
     return replace(plan, confirmation_name=name)
 
 

@@ -90,15 +90,6 @@ def test_only_a_new_mount_needs_all_nodes() -> None:
         create(NODE_DOWN, volume="media")
 
 
-def test_previous_versions_are_read_through_a_mount_without_acls() -> None:
-    plan = create(volume="media", previous_versions=True)
-    assert stored(plan)["shadow:snapdir"] == "/srv/gluster/media.snapshots/new/.snaps"
-    read_only_mount = b"snapd-client.remote-host=localhost --read-only --volfile-id=/media "
-    assert tuple(step.node for step in plan.steps if read_only_mount in step.command.stdin) == NODES
-    library_share = SmbShare("x", {"path": "/", "vfs objects": "glusterfs"}, volume="media")
-    assert edit(library_share, previous_versions=True)["shadow:snapdir"] == ".snaps"
-
-
 def test_module_that_a_node_lacks_is_refused() -> None:
     state = with_nodes(OFFICE, "node3", vfs_modules=("default",))
     with pytest.raises(InvalidInput, match="glusterfs_fuse is not installed"):

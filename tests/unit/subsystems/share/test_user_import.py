@@ -97,7 +97,8 @@ def test_edit_changes_groups_and_login_and_then_closes_the_sessions() -> None:
     planned = plan_edit_user(OFFICE, "alice", "lab", join=("interns",), leave=("sales",), is_enabled=False)
     assert commands(planned, "gpasswd") == [("--add", "alice", "--", "interns"), ("--delete", "alice", "--", "sales")]
     assert planned.steps[0].title == "Disable SMB user alice"
-    assert "sessions" in planned.steps[-1].title
+    assert "sessions" in planned.steps[-2].title
+    assert "recycle bins" in planned.steps[-1].title
     with pytest.raises(AlreadyInEffect):
         plan_edit_user(OFFICE, "alice", "lab", join=("sales",), leave=("interns",), is_enabled=True)
 

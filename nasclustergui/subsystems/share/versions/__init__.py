@@ -1,0 +1,1 @@
+"""Previous versions of SMB shares, on both kinds of volume."""
