@@ -91,6 +91,8 @@ class ThreadGuard:
         share = caller.read_link(caller.descriptor_link(call, AT_FDCWD))
         user_bin = UserBin(share, name, owner=caller.read_identity(call))
         self._attempt = MoveAttempt(user_bin, keeps_folders=subfolder not in ("", "."), source=source)
+        if os.path.islink(f"{share}/{name}"):  # Samba would follow it. The rescue replaces it with a bin.
+            raise OSError(errno.ELOOP, os.strerror(errno.ELOOP))
         return self._attempt
 
     def _unlink(self, call: SystemCall) -> int | None:

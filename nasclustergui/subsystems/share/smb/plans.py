@@ -38,7 +38,14 @@ from nasclustergui.subsystems.share.round_trips import VolumeRoot, account_conse
 from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
 from nasclustergui.subsystems.share.smb.affected import endpoints_sharing_files
 from nasclustergui.subsystems.share.smb.bin_guard import missing_guard_steps
-from nasclustergui.subsystems.share.smb.bin_parameters import BIN_FILTERS, FORMER_FILTERS, with_global_command
+from nasclustergui.subsystems.share.smb.bin_parameters import (
+    BIN_FILTERS,
+    FORMER_FILTERS,
+    KEEP_TREE,
+    ROOT_PREEXEC,
+    with_global_command,
+    without_bin_preparer,
+)
 from nasclustergui.subsystems.share.smb.consequences import (
     bin_layout_consequences,
     common_group_consequence,
@@ -58,6 +65,8 @@ from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import (
     INTENTION_MARKS,
     SHARE_ENUM,
+    SIZE_LIMIT,
+    USER_LIMIT,
     edited_parameters,
     has_standard_recycle_bin,
     new_parameters,
@@ -410,8 +419,11 @@ def _essential(parameters: Mapping[str, str]) -> dict[str, str]:
     """Leave out the marks of edits, the tuning, and the newer defaults that older shares lack."""
     ignored = {*INTENTION_MARKS, *BIN_FILTERS, POSIX_LOCKING, SHARE_ENUM, *share_parameters(WorkloadProfile.GENERAL)}
     ignored |= FORMER_FILTERS.keys()
-    ignored |= {name for name in parameters if name.startswith("full_audit:")}  # They differ between releases.
+    ignored |= {name for name in parameters if name.startswith(("full_audit:", "shadow:"))}  # They differ by release.
+    if parameters.keys() & {SIZE_LIMIT, USER_LIMIT}:  # A limit used to imply a bin without folders.
+        ignored.add(KEEP_TREE)
     settings = {name: value for name, value in parameters.items() if name not in ignored}
+    settings[ROOT_PREEXEC] = without_bin_preparer(parameters.get(ROOT_PREEXEC, ""))
     settings |= closed_masks(SmbShare("", parameters))
     return settings | {"veto files": parameters.get("veto files", "").removesuffix(f"{PROBES}/")}
 

@@ -34,16 +34,17 @@ from nasclustergui.subsystems.share.health import problems
 from nasclustergui.subsystems.share.impact import impact
 from nasclustergui.subsystems.share.lifecycle import lifecycle_steps, pending_recovery
 from nasclustergui.subsystems.share.merge import NodeReport, build_state
-from nasclustergui.subsystems.share.model import CtdbFlag, ShareState
+from nasclustergui.subsystems.share.model import BIN_PREPARER, CtdbFlag, ShareState
 from nasclustergui.subsystems.share.parse.status import NodeStatus
 from nasclustergui.subsystems.share.removal.plans import plan_remove_smb
 from nasclustergui.subsystems.share.round_trips import enable_steps
 from nasclustergui.subsystems.share.smb.connect import server_addresses, server_names
 from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
+from nasclustergui.subsystems.share.smb.parameters import edited_parameters, new_parameters, share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from nasclustergui.subsystems.share.smb.presets import preset_spec
 from nasclustergui.subsystems.share.storage.conversion import convert_share
+from nasclustergui.subsystems.share.storage.failover import FILE_ID_PARAMETERS
 from nasclustergui.ui.theme.states import DisplayState
 from tests.plans.failover_volumes import LOGIN, SPEC
 from tests.support import subvolume_states
@@ -307,6 +308,14 @@ def test_fast_writes_say_what_a_crash_loses_and_can_be_turned_off() -> None:
     assert edited_parameters(fast, spec) == PROJECTS.parameters
     moved = convert_share(fast, "files", "/srv/gluster/files", is_failover=False)
     assert not share_spec(moved).fast_writes
+
+
+def test_repeated_creation_accepts_the_limited_share_of_an_earlier_release() -> None:
+    spec = ShareSpec("projects", "fast", "projects", recycle_bin=True, size_limit=GIB)
+    parameters = new_parameters(spec, "/srv/failover/fast", {}, file_id_module="fileid") | FILE_ID_PARAMETERS
+    parameters |= {"recycle:keeptree": "no", "root preexec": f"/usr/bin/python3 -ISB {BIN_PREPARER} '%P' '%U' '%u'"}
+    with pytest.raises(AlreadyInEffect):
+        plan_create_share(replace(HEALTHY, shares=(replace(PROJECTS, parameters=parameters),)), spec, "office")
 
 
 def test_fast_writes_need_a_failover_volume_and_exclude_flushing_every_write() -> None:
