@@ -27,6 +27,8 @@ _SUBVOLUMES = "/usr/local/lib/nascluster-subvolumes"
 _HOMES = "/usr/local/lib/nascluster-homes"
 _VERSIONS = "/usr/local/lib/nascluster-versions"
 _RESCUE = "/usr/local/lib/nascluster-rescue"
+_CEPH_CRASH = "/usr/local/lib/nascluster-ceph-crash"
+_CEPH_CRASH_DROP_IN = f"{UNITS_DIR}/ceph-crash.service.d/nascluster.conf"
 _BACKUP = "/usr/local/lib/nascluster-backup"
 _BACKUP_RUNNER = "/usr/local/sbin/nascluster-backup"
 _FOLLOW = "/usr/local/lib/nascluster-follow"
@@ -460,6 +462,20 @@ UPS_SHUTDOWN = NodeProgram(
     setup_command="cluster ups setup",
 )
 
+CEPH_CRASH_FILTER = NodeProgram(
+    name="ceph-crash",
+    title=N_("Filter for Ceph's crash reports"),
+    version=1,
+    own_files=lambda: {
+        **_copies(_CEPH_CRASH, "ceph", "post_crashes.sh"),
+        _CEPH_CRASH_DROP_IN: resource_text("ceph", "crash_unit.conf"),
+    },
+    main_file=f"{_CEPH_CRASH}/post_crashes.sh",
+    paths=(_CEPH_CRASH, _CEPH_CRASH_DROP_IN),
+    services=("ceph-crash.service",),
+    packages=(),
+    in_use_test="test -e /etc/ceph/ceph.conf",
+)
 NODE_PROGRAMS = (
     ETCD_HEARTBEAT,
     CONSUL_HEARTBEAT,
@@ -477,6 +493,7 @@ NODE_PROGRAMS = (
     USER_LIMITS,
     PREVIOUS_VERSIONS,
     FAILOVER_RESCUE,
+    CEPH_CRASH_FILTER,
     FILE_IMPORT,
     BACKUP_RUNNER,
     BACKEND_SYNC_AGENT,

@@ -112,6 +112,7 @@ def test_cluster_backup_has_every_file() -> None:
     # A restore installs the announcements anew, and the script that reads the facts of Samba adds the unit of NFS.
     elsewhere = {*catalog.ANNOUNCEMENTS.files(), f"{UNITS_DIR}/nfs-ganesha.service"}
     elsewhere |= catalog.FAILOVER_RESCUE.files().keys()  # Each rescue installs it.
+    elsewhere |= catalog.CEPH_CRASH_FILTER.files().keys()  # The restore of Ceph installs it with its key.
     files = {path for program in NODE_PROGRAMS for path in program.files()} - elsewhere
     missing = [file for file in files if not any(fnmatch(file, path) or fnmatch(file, f"{path}/*") for path in saved)]
     assert missing == []

@@ -9,9 +9,11 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds, unit_is_active, unit_is_enabled
 from nasclustergui.core.resources import load_compact_script, resource_text
-from nasclustergui.machines.files import replace_file_step, with_replace_file, write_files_step
+from nasclustergui.machines.files import replace_file_step, with_replace_file
 from nasclustergui.machines.packages import install_step
+from nasclustergui.machines.programs.catalog import CEPH_CRASH_FILTER
 from nasclustergui.machines.programs.model import UNITS_DIR
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.service_catalog import CEPH_TABLE
 from nasclustergui.subsystems.ceph.model import CephState
@@ -65,11 +67,7 @@ def load_filter_step(node: str) -> Step:
 
 def crash_report_steps(node: str) -> Iterator[Step]:
     """The key comes last, because it marks the node as done."""
-    files = {
-        "/usr/local/lib/nascluster-ceph-crash/post_crashes.sh": resource_text("ceph", "post_crashes.sh"),
-        f"{UNITS_DIR}/ceph-crash.service.d/nascluster.conf": resource_text("ceph", "crash_unit.conf"),
-    }
-    yield write_files_step(node, _("Configure ceph-crash"), files)
+    yield program_step(CEPH_CRASH_FILTER, node)
     script = with_replace_file(load_compact_script("ceph", "install_crash_key.sh"))
     login = shell("runuser -u ceph -- ceph --name=client.crash --connect-timeout=60 fsid", timeout=_TIMEOUT)
     step = Step(_("Install the key of ceph-crash"), node, shell(script, CRASH_KEYRING, timeout=_TIMEOUT), "nodes")

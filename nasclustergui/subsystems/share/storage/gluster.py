@@ -44,6 +44,9 @@ class GlusterStorage(ShareStorage):
             )
         return ""
 
+    def lost_updates_reason(self) -> str:
+        return _("On GlusterFS, NFS clients can miss and overwrite each other's changes without an error.")
+
     def client_addresses(self) -> list[str]:
         return self.state.general_addresses
 

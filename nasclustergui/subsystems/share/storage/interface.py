@@ -70,6 +70,10 @@ class ShareStorage(ABC):
         """Return the nodes that may work on the volume's files, if they have it mounted."""
         return self.state.nodes
 
+    def lost_updates_reason(self) -> str:
+        """Return why several NFS clients cannot safely write to the same files, or ""."""
+        return ""
+
     def recycle_bin_obstacle(self, share_directory: str) -> str:
         """Return why deleted files would not reach a bin at the top of this directory, or ""."""
         return ""

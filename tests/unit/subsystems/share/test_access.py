@@ -29,6 +29,7 @@ from nasclustergui.subsystems.share.model import (
     ShareState,
 )
 from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, NfsServer, NfsState, Squash
+from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.parse.permissions import parse_share_acls
 from nasclustergui.subsystems.share.permissions.editing import with_entry
 from nasclustergui.subsystems.share.permissions.gains import directory_gains
@@ -120,7 +121,8 @@ def test_redo_from_the_audit_log_names_the_gain_again() -> None:
 
 
 def test_new_restricted_share_is_closed_and_names_the_other_routes() -> None:
-    plan = plan_create_share(with_export(), ShareSpec("legal", "files", "legal", users=("Alice, bob",)), "lab")
+    spec = ShareSpec("legal", "files", "legal", users=("Alice, bob",))
+    plan = plan_create_share(with_export(), spec, "lab", accepted=(NfsRisk.BYPASS,))
     words = {word for step in plan.steps for word in step.command.argv}
     assert {"2770", "create mask = 0770", "directory mask = 0770", "valid users = alice bob"} <= words
     assert "route: NFS export /all" in "".join(consequence_lines(plan))
