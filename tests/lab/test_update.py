@@ -92,6 +92,7 @@ def test_one_plan_updates_the_cluster(cluster: Lab, earlier: Workstation) -> Non
     assert (before, corrections_in_effect(cluster)) == (set(), set(CORRECTIONS))
     share = f"//{FLOATING_ADDRESSES[0].partition('/')[0]}/team"
     assert "before" in cluster.hub("smbclient", share, "-U", f"{SMB_USER}%{SMB_PASSWORD}", "-c", "get letter -").stdout
+    change(current, "monitoring", "rule", "set", "cpu", "--no-enabled")  # The nodes report the load of the host.
     current.wait_until_healthy()
     assert change(current, "cluster", "upgrade")["changed"] is False
     programs = json.loads(current.run("node", "program", "list", "--json").stdout)["programs"]
