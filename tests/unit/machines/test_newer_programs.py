@@ -34,6 +34,7 @@ from nasclustergui.subsystems.backup.plans.jobs import plan_install_runner
 from nasclustergui.subsystems.backup.read import parse_node
 from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites
 from nasclustergui.subsystems.balancer.following.plans import plan_follow_service
+from nasclustergui.subsystems.ceph.safeguards.steps import crash_report_steps
 from nasclustergui.subsystems.gluster.boot_guard.health import snapshot_store_problems
 from nasclustergui.subsystems.gluster.boot_guard.plans import plan_boot_guard
 from nasclustergui.subsystems.gluster.boot_guard.program import boot_guard_steps
@@ -168,6 +169,7 @@ CHANGES: dict[NodeProgram, Callable[[], Iterable[Step]]] = {
     catalog.USER_LIMITS: lambda: user_limit_steps(["node1"]),
     catalog.PREVIOUS_VERSIONS: lambda: version_service_steps(["node1"]),
     catalog.FAILOVER_RESCUE: lambda: plan_rescue(ONE_LEFT, "lab").steps,
+    catalog.CEPH_CRASH_FILTER: lambda: crash_report_steps("node1"),
     catalog.FILE_IMPORT: create_import,
     catalog.BACKUP_RUNNER: prepare_backup_node,
     catalog.BACKEND_SYNC_AGENT: follow_service,
