@@ -105,8 +105,9 @@ def test_only_named_clients_reach_the_ports(cluster: Lab, run: CommandLine) -> N
 
 
 def test_filter_outlasts_the_firewall_and_follows_a_storage_network(cluster: Lab, run: CommandLine) -> None:
-    cluster.sh(1, "systemctl start nftables && systemctl restart nftables && systemctl reload nftables")
-    assert wait_until(lambda: workstation_reaches_ceph(cluster) == {False}, TIMEOUT)
+    for verb in ("start", "restart", "reload", "stop"):
+        cluster.sh(1, f"systemctl {verb} nftables && nft list table inet nascluster_ceph")
+    assert workstation_reaches_ceph(cluster) == {False}
     cluster.exec(3, "nft", "flush", "ruleset")
     assert "ports on node3 are not restricted" in problem_titles(cluster)
     cluster.exec(2, "ip", "address", "add", "10.78.0.2/24", "dev", "eth0")

@@ -36,7 +36,7 @@ from nasclustergui.subsystems.ceph.manager_modules.steps import module_workaroun
 from nasclustergui.subsystems.ceph.rebuild.model import OsdDisk, usable_disk
 from nasclustergui.subsystems.ceph.rebuild.plans import activate_osd_step, start_daemon_step
 from nasclustergui.subsystems.ceph.rebuild.read import find_daemons_command, parse_disks
-from nasclustergui.subsystems.ceph.safeguards.steps import crash_report_steps, load_filter_step
+from nasclustergui.subsystems.ceph.safeguards.steps import crash_report_steps, load_filter_steps
 from nasclustergui.subsystems.ceph.setup.steps import monitor_is_in_quorum
 
 OsdsByNode = Mapping[str, Mapping[SavedOsd, OsdDisk]]
@@ -74,6 +74,7 @@ def read_restore_steps(cluster: Cluster, target: RestoreTarget, job: Job) -> Res
     missing = find_missing_osds(data.osds, [osd for osds in located.values() for osd in osds])
     if not located:
         return RestoreSteps(left_out=(_("Set it up again."),), is_skipped=True)
+    filtered_nodes = [node for node, saved in target.saved.items() if "port-filter" in saved.facts]
     reporting_nodes = [node for node, saved in target.saved.items() if "crash-reports" in saved.facts]
     title = _("The database of Ceph's monitors is rebuilt from the OSDs")
     text = _(
@@ -82,7 +83,7 @@ def read_restore_steps(cluster: Cluster, target: RestoreTarget, job: Job) -> Res
     return RestoreSteps(
         installation=tuple(package_steps(target, data)),
         recovery=(
-            *(load_filter_step(node) for node, saved in target.saved.items() if "port-filter" in saved.facts),
+            *(step for node in filtered_nodes for step in load_filter_steps(node)),
             *_database_steps(target, data, monitors, located),
             *_start_steps(target, data, monitors, located),
             *client_service_steps(target, data, admin_node=next(iter(monitors))),

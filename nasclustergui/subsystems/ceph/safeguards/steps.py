@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import SHOW_STDIN, Step, in_parallel
+from nasclustergui.core.plan import Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds, unit_is_active, unit_is_enabled
 from nasclustergui.core.resources import load_compact_script, resource_text
-from nasclustergui.machines.files import replace_file_step, with_replace_file
+from nasclustergui.machines.files import replace_file_step, with_replace_file, write_files_step
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.programs.catalog import CEPH_CRASH_FILTER
 from nasclustergui.machines.programs.model import UNITS_DIR
@@ -23,9 +23,7 @@ from nasclustergui.subsystems.ceph.safeguards.rules import RULES_FILE, UNIT, for
 
 CRASH_KEYRING = "/etc/ceph/ceph.client.crash.keyring"
 _TIMEOUT = 180.0
-_LOAD_RULES = f"""replace_file --size "$2" "{UNITS_DIR}/$1" && systemctl daemon-reload && systemctl enable -q "$1" &&
-sync -f /etc && systemctl reload-or-restart "$1"
-"""
+_LOAD_RULES = 'systemctl daemon-reload && systemctl enable -q "$1" && sync -f /etc && systemctl reload-or-restart "$1"'
 
 
 def port_filter_steps(nodes: Mapping[str, NodeSafeguards], port_filter: PortFilter) -> tuple[Step, ...]:
@@ -53,16 +51,19 @@ def _node_filter_steps(node: str, safeguards: NodeSafeguards, port_filter: PortF
     title = _("Write {path}").format(path=RULES_FILE)
     rules = format_rules(port_filter)
     yield replace_file_step(node, title, RULES_FILE, rules, validate=("nft", "--check", "--file"), can_undo=False)
-    yield load_filter_step(node)
+    yield from load_filter_steps(node)
 
 
-def load_filter_step(node: str) -> Step:
-    """Return the step that loads the saved rules, now and before the network comes up."""
-    unit = resource_text("ceph", UNIT)
-    command = shell(with_replace_file(_LOAD_RULES), UNIT, str(len(unit)), stdin=unit.encode(), timeout=_TIMEOUT)
+def load_filter_steps(node: str) -> Iterator[Step]:
+    """Load the saved rules: now, before the network comes up, and whenever nftables.service has flushed them."""
+    units = {
+        f"{UNITS_DIR}/{UNIT}": resource_text("ceph", UNIT),
+        f"{UNITS_DIR}/nftables.service.d/nascluster-ceph-filter.conf": resource_text("ceph", "nftables_drop_in.conf"),
+    }
+    yield write_files_step(node, _("Install the systemd units"), units)
     is_loaded = command_succeeds(_("The nftables rules are loaded"), Command(("nft", f"list table {CEPH_TABLE}")))
-    step = Step(_("Restrict Ceph's ports"), node, command, driver="nodes", driver_args=SHOW_STDIN)
-    return step.with_postconditions(is_loaded, unit_is_enabled(UNIT))
+    step = Step(_("Restrict Ceph's ports"), node, shell(_LOAD_RULES, UNIT, timeout=_TIMEOUT), driver="nodes")
+    yield step.with_postconditions(is_loaded, unit_is_enabled(UNIT))
 
 
 def crash_report_steps(node: str) -> Iterator[Step]:

@@ -154,7 +154,7 @@ def test_replacement_is_admitted_and_guarded_first():
     state = replace(facts.state, hosts=hosts, monitors=guarded().monitors)
     part = ceph_rebuild_steps(replace(facts, state=state), REPLACEMENT)
     expected = replace(FILTER, nodes=(*FILTER.nodes, "10.77.0.15"))
-    assert written_filters(part.steps[:7]) == dict.fromkeys(("node1", "node2", "node5"), expected)
+    assert written_filters(part.steps[:10]) == dict.fromkeys(("node1", "node2", "node5"), expected)
 
 
 def test_table_that_differs_from_its_file_is_not_loaded():
