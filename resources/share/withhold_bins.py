@@ -2,7 +2,8 @@
 
 Usage: withhold_bins.py SHARES CHANGE
 Both are JSON. Each share has a "path", a "forced_group" and "is_flat". The change has either "users", of whom some are
-"losing" a group, or a "folder" with its POSIX ACL "before". Clients can change their bins, so no link is followed.
+"losing" a group, or a "folder" with its POSIX ACL "before". An empty one concerns all users and folders.
+Clients can change their bins, so no link is followed.
 """
 
 from __future__ import annotations
@@ -133,7 +134,7 @@ def parse_acl(acl: dict[str, Any]) -> Rights:
 
 def has_lost_a_folder(share: Path, user: str, reader: Reader, change: dict[str, Any]) -> bool:
     if "folder" not in change:
-        return user in change["losing"] and may_have_closed_folder(share, reader)
+        return user in change.get("losing", [user]) and may_have_closed_folder(share, reader)
     could_enter = change["before"] is None or parse_acl(change["before"]).allow(reader, SEARCH)
     return could_enter and bool(is_closed(Path(change["folder"]), reader))
 

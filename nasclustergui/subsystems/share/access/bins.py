@@ -36,6 +36,11 @@ def membership_bin_steps(
     return _steps(state, state.shares if users else (), {"users": users, "losing": sorted(losing)})
 
 
+def share_bin_steps(state: ShareState, share: SmbShare) -> Iterator[Step]:
+    """Yield what follows if any of the share's folders may have been closed to anybody."""
+    return _steps(state, [share], {})
+
+
 def _steps(state: ShareState, shares: Iterable[SmbShare], change: Mapping[str, object]) -> Iterator[Step]:
     by_node = defaultdict(list)
     for share in shares:

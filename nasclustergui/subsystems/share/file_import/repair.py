@@ -15,6 +15,7 @@ from nasclustergui.core.text import printable
 from nasclustergui.machines.files import NO_BACKUP, replace_file_step
 from nasclustergui.machines.programs.catalog import FILE_IMPORT
 from nasclustergui.machines.programs.steps import program_step
+from nasclustergui.subsystems.share.access.bins import share_bin_steps
 from nasclustergui.subsystems.share.file_import import commands
 from nasclustergui.subsystems.share.file_import.health import import_status, unrepaired_imports
 from nasclustergui.subsystems.share.file_import.validation import describe_destination, import_nodes
@@ -35,18 +36,19 @@ def plan_repair_import(state: ShareState, name: str, cluster: str) -> Plan:
         steps += _repair_steps(state, share, import_nodes(state, share)[0], UnrepairedImport(share.name))
     for node, record in records.items():
         steps += _repair_steps(state, share, _working_node(state, share, node), record)
-        steps.append(_mark_step(node, share.name))
     consequences = []
     if "acl_xattr" in share.vfs_modules:
         title = _("Windows's generic rights are translated in all files and folders of share {name}")
         text = _("People get the access that these entries gave on Windows. With many files, this takes a while.")
         consequences.append(Consequence(Severity.INFO, title.format(name=share.name), text))
     if folders := [printable(path) for record in records.values() for path in record.private_folders]:
+        steps += share_bin_steps(state, share)
         title = _("Folders of share {name} that were private at the import's source are closed")
         text = _("Give their people access again with “Permissions…”. Those that you have restricted stay as they are.")
         consequences.append(
             Consequence(Severity.WARN, title.format(name=share.name), f"{text}\n{bullet_list(folders)}")
         )
+    steps += (_mark_step(node, share.name) for node in records)
     return Plan(
         title=_("Repair the imported permissions of share {name}").format(name=share.name),
         cluster=cluster,

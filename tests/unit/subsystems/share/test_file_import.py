@@ -49,6 +49,7 @@ from nasclustergui.subsystems.share.file_import.validation import (
     suggested_permissions,
 )
 from nasclustergui.subsystems.share.model import ImportStatus, UnfinishedImport
+from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
 from tests.plans.share_import import (
     CHECKED,
     COPIED,
@@ -331,6 +332,14 @@ def test_pass_names_what_keeps_its_restrictions() -> None:
     restricted, closed = (note for note in plan.consequences if "--allow-wider-access" in note.text)
     assert "Pay, Staff/Letters" in restricted.text
     assert closed.title.endswith(": 1")
+
+
+def test_repair_withholds_the_closed_folders_in_the_bins_before_it_ends_the_warning() -> None:
+    share = UNREPAIRED.require_share("team")
+    with_bin = replace(share, parameters=edited_parameters(share, replace(share_spec(share), recycle_bin=True)))
+    *_repair, withhold, mark = plan_repair_import(replace(UNREPAIRED, shares=(with_bin,)), "team", "lab").steps
+    assert withhold.title == "Withhold the files of closed folders in the recycle bins"
+    assert mark.title.endswith("/repaired.json")
 
 
 def test_repair_names_the_folders_that_it_closes_and_ends_the_warning() -> None:
