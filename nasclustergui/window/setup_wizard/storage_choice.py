@@ -20,11 +20,8 @@ class StorageChoice(QWidget):
         self.gluster = QRadioButton("GlusterFS")
         self.failover = QRadioButton(_("Failover volume"))
         self._obstacle = Label("", "caption", "critical", wrap=True)
-        gluster_text = _("All nodes serve the files. With snapshots, backups and NFS, but slow with small files.")
-        failover_text = _(
-            "One node at a time serves SMB shares from Ceph. Fast with small files and large folders, "
-            "but without snapshots, backups and NFS."
-        )
+        gluster_text = _("All nodes serve the files. Slow with small files.")
+        failover_text = _("One node at a time serves the files from Ceph. Fast with small files and large folders.")
         self.setLayout(
             col(
                 Label(_("Storage"), "label", "text_secondary"),
