@@ -9,10 +9,11 @@ from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
 from nasclustergui.subsystems.share.failover.consequences import durability_consequence
 from nasclustergui.subsystems.share.failover.facts import PACKAGES
-from nasclustergui.subsystems.share.failover.flush_library import samba_restart_consequence
 from nasclustergui.subsystems.share.failover.model import AgentPhase
 from nasclustergui.subsystems.share.failover.steps import agent_installation_steps, definition_steps
 from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.smb.bin_guard import guard_installation_steps
+from nasclustergui.subsystems.share.smb.restart import samba_restart_consequence
 
 
 def failover_needs(state: ShareState) -> Iterator[NodeNeed]:
@@ -30,6 +31,7 @@ def failover_needs(state: ShareState) -> Iterator[NodeNeed]:
                 cause=NeedCause.NEW_NODE,
                 steps=(
                     install_step(node, PACKAGES),
+                    *guard_installation_steps([node]),  # So that one restart of smbd serves both
                     *agent_installation_steps(node),
                     *definition_steps(node, volume.definition, restart=True),
                 ),

@@ -4,31 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from nasclustergui.core.command import Command
 from nasclustergui.core.events import Action, Problem, Resolution, Severity
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.core.resources import load_script
 from nasclustergui.machines.programs.catalog import FAILOVER_AGENT
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UNIT_TIMEOUT
 from nasclustergui.subsystems.share.model import ShareState
 
-_SAMBA_HAS_LIBRARY = """pid=$(systemctl show --property=MainPID --value smbd)
-[ "$pid" = 0 ] || grep -q ' /var/cache/nascluster-volume/samba.so$' "/proc/$pid/maps\""""
-_LOAD_LIBRARY = f"""/usr/bin/python3 -IBXutf8 "$1" build-libraries || exit
-{_SAMBA_HAS_LIBRARY} || systemctl try-restart smbd 'nascluster-nfs@*.service'"""
+_LIBRARIES = ("/var/cache/nascluster-volume/samba.so", "/var/cache/nascluster-volume/ganesha.so")
 
 
-def flush_library_step(node: str) -> Step:
-    """The agent must be installed, and systemd reloaded."""
-    command = shell(_LOAD_LIBRARY, FAILOVER_AGENT.main_file, timeout=UNIT_TIMEOUT)
+def build_libraries_step(node: str) -> Step:
+    """The agent must be installed. smbd loads its library at its next start."""
+    command = shell(load_script("failover", "build_libraries.sh"), FAILOVER_AGENT.main_file, timeout=UNIT_TIMEOUT)
     step = Step(_("Make Samba and NFS flush each change to a failover volume"), node, command, driver="nodes")
-    return step.with_postconditions(command_succeeds(_("Samba has loaded the library"), shell(_SAMBA_HAS_LIBRARY)))
-
-
-def samba_restart_consequence() -> Consequence:
-    text = _("It must load a library for failover volumes. SMB clients reconnect, and can lose unsaved work.")
-    return Consequence(Severity.WARN, _("Samba restarts on each node in turn"), text)
+    return step.with_postconditions(command_succeeds(_("The libraries exist"), Command(("ls", *_LIBRARIES))))
 
 
 def flush_problems(state: ShareState) -> Iterator[Problem]:

@@ -23,7 +23,6 @@ from nasclustergui.subsystems.share.domain.volume_names import name_removal_step
 from nasclustergui.subsystems.share.failover import consequences, steps, validation
 from nasclustergui.subsystems.share.failover.addresses import address_addition, address_removal, usable_address
 from nasclustergui.subsystems.share.failover.facts import PACKAGES
-from nasclustergui.subsystems.share.failover.flush_library import samba_restart_consequence
 from nasclustergui.subsystems.share.failover.model import (
     FailoverVolumeSpec,
     VolumeDefinition,
@@ -38,6 +37,7 @@ from nasclustergui.subsystems.share.reserved import probe_share_name
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts
 from nasclustergui.subsystems.share.setup.plans import smb_setup_steps
 from nasclustergui.subsystems.share.setup.steps import unused_addresses_step
+from nasclustergui.subsystems.share.smb.restart import samba_restart_consequence
 from nasclustergui.subsystems.share.smb.round_trips import remove_hidden_share_step
 
 _LOCKED_RESOURCES = ("share", f"ceph/pools/{FAILOVER_POOL}")

@@ -20,9 +20,10 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.share.failover.checks import VolumeIsMounted
 from nasclustergui.subsystems.share.failover.facts import PoolFacts
-from nasclustergui.subsystems.share.failover.flush_library import flush_library_step
+from nasclustergui.subsystems.share.failover.flush_library import build_libraries_step
 from nasclustergui.subsystems.share.failover.model import DEFINITION_FORMAT, DEFINITIONS, VolumeDefinition, agent_unit
 from nasclustergui.subsystems.share.model import DRIVER, ShareState
+from nasclustergui.subsystems.share.smb.restart import restart_outdated_smbd_step
 from nasclustergui.subsystems.share.subvolumes.parameters import needs_maintenance
 from nasclustergui.subsystems.share.subvolumes.steps import installation_steps
 
@@ -63,7 +64,8 @@ def agent_installation_steps(node: str) -> Iterator[Step]:
     is_enabled = command_succeeds(_("CTDB runs the event script"), Command(("test", "-x", FAILOVER_EVENTS)))
     enable = Step(_("Enable CTDB's event script for failover volumes"), node, command, driver="nodes")
     yield enable.with_postconditions(is_enabled)
-    yield flush_library_step(node)
+    yield build_libraries_step(node)
+    yield restart_outdated_smbd_step(node)
 
 
 def definition_steps(node: str, definition: VolumeDefinition, *, restart: bool = False) -> Iterator[Step]:

@@ -7,20 +7,15 @@ from dataclasses import replace
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.plan import SHOW_STDIN, Consequence, Risk, Step, in_parallel
-from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.core.resources import load_script
+from nasclustergui.core.plan import SHOW_STDIN, Step, in_parallel
 from nasclustergui.machines.programs.catalog import RECYCLE_BIN_CLEANER
 from nasclustergui.machines.programs.model import InstalledProgram
 from nasclustergui.machines.programs.steps import program_step, removal_step
-from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins
-
-_LOCK_FILE = "/run/nascluster-bin-guard.lock"  # See resources/share/start_smbd.py
-_RESTART_TIMEOUT = 300.0  # seconds
+from nasclustergui.subsystems.share.smb.restart import restart_outdated_smbd_step, samba_restart_consequence
 
 
 def guard_installation_steps(nodes: Iterable[str]) -> tuple[Step, ...]:
@@ -41,7 +36,8 @@ def missing_guard_steps(state: ShareState, shares: Iterable[SmbShare]) -> Lifecy
     nodes = _unguarded_nodes(state, shares)
     if not nodes:
         return LifecycleSteps()
-    return LifecycleSteps((*guard_installation_steps(nodes), *map(_restart_step, nodes)), (_restart_warning(),))
+    steps = (*guard_installation_steps(nodes), *map(restart_outdated_smbd_step, nodes))
+    return LifecycleSteps(steps, (samba_restart_consequence(),))
 
 
 def bin_guard_needs(state: ShareState) -> Iterator[NodeNeed]:
@@ -51,8 +47,8 @@ def bin_guard_needs(state: ShareState) -> Iterator[NodeNeed]:
             title=RECYCLE_BIN_CLEANER.label,
             node=node,
             cause=NeedCause.NEW_NODE,
-            steps=(*guard_installation_steps([node]), _restart_step(node)),
-            consequences=(_restart_warning(),),
+            steps=(*guard_installation_steps([node]), restart_outdated_smbd_step(node)),
+            consequences=(samba_restart_consequence(),),
         )
 
 
@@ -73,16 +69,3 @@ def _unguarded_nodes(state: ShareState, shares: Iterable[SmbShare]) -> list[str]
     readable = (node for node in state.clustered_nodes if not (node.error or node.config_error))
     unguarded = [node.name for node in readable if node.lacks_bin_guard]
     return unguarded if unguarded and any(map(has_own_bins, shares)) else []
-
-
-def _restart_step(node: str) -> Step:
-    script = load_script("share", "start_bin_guard.sh")
-    command = shell(script, _LOCK_FILE, timeout=_RESTART_TIMEOUT)
-    step = Step(_("Restart {unit}").format(unit="smbd"), node, command, driver="nodes", risk=Risk.CAUTION)
-    description = _("smbd has the guard of the recycle bins, if it runs")
-    return step.with_postconditions(command_succeeds(description, shell(script, _LOCK_FILE, "check")))
-
-
-def _restart_warning() -> Consequence:
-    text = _("SMB clients reconnect, and copies that are running can fail. This is needed only once.")
-    return Consequence(Severity.WARN, _("Samba restarts, so that no deleted file bypasses the recycle bins"), text)

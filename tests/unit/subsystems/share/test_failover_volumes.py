@@ -11,6 +11,7 @@ from nasclustergui.cluster.protection.sources import require_share_source
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.plan import Plan, Risk
+from nasclustergui.session.desired.needs import uncovered_needs
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.monitoring.scraping.probes import monitored_probes
 from nasclustergui.subsystems.share.access.routes import entry_points
@@ -38,6 +39,7 @@ from nasclustergui.subsystems.share.model import BIN_PREPARER, CtdbFlag, ShareSt
 from nasclustergui.subsystems.share.parse.status import NodeStatus
 from nasclustergui.subsystems.share.removal.plans import plan_remove_smb
 from nasclustergui.subsystems.share.round_trips import enable_steps
+from nasclustergui.subsystems.share.smb.bin_guard import bin_guard_needs
 from nasclustergui.subsystems.share.smb.connect import server_addresses, server_names
 from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import edited_parameters, new_parameters, share_spec
@@ -330,6 +332,15 @@ def test_node_whose_samba_does_not_flush_needs_the_library_and_a_restart() -> No
     assert need.node == "node2"
     assert any("try-restart smbd" in " ".join(step.command.argv) for step in need.steps)
     assert need.consequences[0].title == "Samba restarts on each node in turn"
+
+
+def test_one_restart_gives_smbd_the_library_and_the_guard() -> None:
+    state = with_holder(flushes_changes=False)
+    share = replace(PROJECTS, parameters=edited_parameters(PROJECTS, replace(share_spec(PROJECTS), recycle_bin=True)))
+    nodes = tuple(replace(node, lacks_bin_guard=node.name == "node2") for node in state.nodes)
+    state = replace(state, nodes=nodes, shares=(share,))
+    needs = [*failover_needs(state), *bin_guard_needs(state)]
+    assert (len(needs), uncovered_needs(needs)) == (2, needs[:1])
 
 
 def test_clients_are_given_the_name_only_once_it_is_registered() -> None:
