@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shlex
+import socket
 import subprocess
 from contextlib import closing
 from pathlib import Path
@@ -83,14 +84,21 @@ def test_update_repairs_the_managers_of_an_earlier_release(cluster: Lab, run: Co
     wait_until_healthy(cluster)
 
 
+def passes_filter(address: str, port: int) -> bool:
+    """The filter drops, so a refusal comes from behind it: a restarted daemon may have taken another port."""
+    try:
+        socket.create_connection((address, port), timeout=2).close()
+    except ConnectionRefusedError:
+        return True
+    except TimeoutError:
+        return False
+    return True
+
+
 def workstation_reaches_ceph(cluster: Lab) -> set[bool]:
     """Try the ports of a monitor, and the first of an OSD or manager, on each node."""
-    attempts = (
-        cluster.hub("timeout", "1", "bash", "-c", f": < /dev/tcp/{cluster.address(n)}/{port}", check=False)
-        for n in cluster.spec.numbers
-        for port in (3300, 6789, 6800)
-    )
-    return {attempt.returncode == 0 for attempt in attempts}
+    with on_hub(cluster.name):
+        return {passes_filter(cluster.address(n), port) for n in cluster.spec.numbers for port in (3300, 6789, 6800)}
 
 
 def test_only_named_clients_reach_the_ports(cluster: Lab, run: CommandLine) -> None:
