@@ -9,8 +9,10 @@ import struct
 from collections.abc import Iterable
 from typing import NamedTuple
 
-ALLOW, DENY = 0, 1
-FILES, FOLDERS, NO_PROPAGATE, INHERIT_ONLY, INHERITED = 1, 2, 4, 8, 16
+from nascluster_node.windows_inheritance import INHERITED, inherit_entry
+
+ALLOW = 0
+DENY = 1
 READ_DATA = 1
 _PROTECTED = 0x1000
 _GENERIC_RIGHTS = {0x10000000: 0x1F01FF, 0x20000000: 0x1200A0, 0x40000000: 0x120116, 0x80000000: 0x120089}
@@ -53,18 +55,11 @@ class Descriptor(NamedTuple):
 
     def inherited_by(self, child: Descriptor, *, is_folder: bool) -> list[Ace]:
         creators = {CREATOR_OWNER: child.owner, CREATOR_GROUP: child.group}
-        aces = []
-        for ace in self.aces:
-            applies = ace.flags & (FOLDERS if is_folder else FILES)
-            passed_on = ace.flags & (FILES | FOLDERS) if is_folder and not ace.flags & NO_PROPAGATE else 0
-            if applies and ace.sid not in creators:
-                aces.append(ace._replace(flags=INHERITED | passed_on))
-                continue
-            if applies and creators[ace.sid]:
-                aces.append(ace._replace(flags=INHERITED, sid=creators[ace.sid]))
-            if passed_on:
-                aces.append(ace._replace(flags=INHERITED | INHERIT_ONLY | passed_on))
-        return aces
+        return [
+            ace._replace(flags=flags, sid=sid)
+            for ace in self.aces
+            for flags, sid in inherit_entry(ace.flags, ace.sid, creators, is_folder=is_folder)
+        ]
 
 
 def parse_descriptor(data: bytes) -> Descriptor | None:

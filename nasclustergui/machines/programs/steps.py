@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
@@ -84,6 +85,11 @@ def update_steps(installed: InstalledProgram) -> Iterator[Step]:
         yield as_bookkeeping(Step(_("Reload systemd"), node, DAEMON_RELOAD, driver="nodes"))
     if units := installed.running_services:
         yield unit_step(node, _("Restart {unit}").format(unit=", ".join(units)), UnitVerb.RESTART, *units)
+
+
+def forced_removal_step(program: NodeProgram, node: str) -> Step:
+    """Return the step with which a plan removes a program together with its feature."""
+    return removal_step(InstalledProgram(replace(program, in_use_test="false"), node, program.version))
 
 
 def removal_step(installed: InstalledProgram) -> Step:

@@ -31,7 +31,9 @@ def node_needs(state: CephState) -> Iterator[NodeNeed]:
         if host.safeguards.needs_crash_key:
             note = Consequence(Severity.INFO, _("Ceph will warn about any crashes of the last two weeks"))
             steps = tuple(crash_report_steps(node))
-            yield NodeNeed(f"ceph/crash-key/{node}", "ceph-crash", node, NeedCause.NEW_NODE, steps, (note,))
+            yield NodeNeed(
+                f"ceph/crash-key/{node}", "ceph-crash", node, NeedCause.NEW_NODE, steps, consequences=(note,)
+            )
     for host in state.hosts:
         if host.safeguards.lvm_filter is LvmFilterState.MISSING and not host.error:
             steps = (lvm_filter_step(host.node),)

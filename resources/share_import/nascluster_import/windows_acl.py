@@ -7,6 +7,8 @@ import struct
 from functools import reduce
 from typing import NamedTuple
 
+from nascluster_node.windows_inheritance import FILES, FOLDERS, INHERIT_ONLY, inherit_entry
+
 EVERYONE = "S-1-1-0"
 LOGGED_IN = frozenset(("S-1-5-2", "S-1-5-11"))  # Network and Authenticated Users
 EVERYBODY = LOGGED_IN | {EVERYONE}
@@ -23,12 +25,7 @@ _POSIX_BITS = {4: READ, 2: WRITE, 1: TRAVERSE}
 _RIGHTS_OF_BITS = {4: 0x120089, 2: 0x130156, 1: 0x1200A0}
 # Read, write, execute and all. Windows translates them when an entry is inherited, Samba only when a client sets it.
 _GENERIC_RIGHTS = {0x80000000: 0x120089, 0x40000000: 0x120116, 0x20000000: 0x1200A0, 0x10000000: FULL_CONTROL}
-_FILES = 1
-_FOLDERS = 2
-_NO_PROPAGATE = 4
-_INHERIT_ONLY = 8
-_INHERITED = 16
-FOR_CONTENTS = _FILES | _FOLDERS | _INHERIT_ONLY
+FOR_CONTENTS = FILES | FOLDERS | INHERIT_ONLY
 _SELF_RELATIVE_WITH_DACL = 0x8004
 _AUTO_INHERITED = 0x400
 _PROTECTED = 0x1000
@@ -148,12 +145,12 @@ def replace_descriptor(attribute: bytes, acl: WindowsAcl) -> bytes:
 
 def effective_entries(acl: WindowsAcl) -> list[WindowsEntry]:
     """Return those that apply to the file or folder itself."""
-    return [entry for entry in acl.entries if not entry.flags & _INHERIT_ONLY]
+    return [entry for entry in acl.entries if not entry.flags & INHERIT_ONLY]
 
 
 def only_for_contents(entry: WindowsEntry) -> WindowsEntry | None:
     """Return the part of an entry that is inherited, if there is one."""
-    return entry._replace(flags=entry.flags | _INHERIT_ONLY) if entry.flags & (_FILES | _FOLDERS) else None
+    return entry._replace(flags=entry.flags | INHERIT_ONLY) if entry.flags & (FILES | FOLDERS) else None
 
 
 def bits_of_rights(rights: int) -> int:
@@ -168,15 +165,9 @@ def rights_of_bits(bits: int) -> int:
 def inherit_acl(parent: WindowsAcl, *, is_folder: bool) -> WindowsAcl | None:
     """Return the ACL of something that the parent's owner creates, or None if no entry is inherited."""
     creators = {"S-1-3-0": parent.owner, "S-1-3-1": parent.group}
-    entries = []
-    for entry in parent.entries:
-        applies = entry.flags & (_FOLDERS if is_folder else _FILES)
-        passed_on = entry.flags & (_FILES | _FOLDERS) if is_folder and not entry.flags & _NO_PROPAGATE else 0
-        if applies and entry.sid not in creators:
-            entries.append(entry._replace(flags=_INHERITED | passed_on))
-            continue
-        if applies:
-            entries.append(entry._replace(sid=creators[entry.sid], flags=_INHERITED))
-        if passed_on:
-            entries.append(entry._replace(flags=_INHERITED | _INHERIT_ONLY | passed_on))
+    entries = [
+        entry._replace(flags=flags, sid=sid)
+        for entry in parent.entries
+        for flags, sid in inherit_entry(entry.flags, entry.sid, creators, is_folder=is_folder)
+    ]
     return parent._replace(control=_AUTO_INHERITED, entries=tuple(entries)) if entries else None

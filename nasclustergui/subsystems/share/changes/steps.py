@@ -13,8 +13,7 @@ from nasclustergui.core.plan import SHOW_STDIN, Consequence, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.programs.catalog import CHANGE_COLLECTOR
-from nasclustergui.machines.programs.model import InstalledProgram
-from nasclustergui.machines.programs.steps import program_step, removal_step
+from nasclustergui.machines.programs.steps import forced_removal_step, program_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.share.changes.model import TIMER
@@ -83,8 +82,7 @@ def new_member_log_steps(shares: Iterable[SmbShare], nodes: Iterable[str]) -> tu
 
 def change_log_removal_step(node: str) -> Step:
     """Delete the entries too, since nothing would remove them when they are old."""
-    unused = replace(CHANGE_COLLECTOR, paths=(*CHANGE_COLLECTOR.paths, LOG_DIRECTORY), in_use_test="false")
-    return removal_step(InstalledProgram(unused, node, unused.version))
+    return forced_removal_step(replace(CHANGE_COLLECTOR, paths=(*CHANGE_COLLECTOR.paths, LOG_DIRECTORY)), node)
 
 
 def last_copy_step(node: str) -> Step:

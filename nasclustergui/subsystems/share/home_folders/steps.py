@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
-from dataclasses import replace
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
@@ -11,8 +10,7 @@ from nasclustergui.core.plan import Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.programs.catalog import USER_LIMITS
-from nasclustergui.machines.programs.model import InstalledProgram
-from nasclustergui.machines.programs.steps import program_step, removal_step
+from nasclustergui.machines.programs.steps import forced_removal_step, program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.share.model import USER_LIMIT_PROGRAM, SmbShare
 from nasclustergui.subsystems.share.smb.parameters import user_limit
@@ -36,7 +34,7 @@ def installation_steps_for(shares: Collection[SmbShare], nodes: Iterable[str]) -
 
 
 def program_removal_step(node: str) -> Step:
-    return removal_step(InstalledProgram(replace(USER_LIMITS, in_use_test="false"), node, USER_LIMITS.version))
+    return forced_removal_step(USER_LIMITS, node)
 
 
 def apply_step(node: str, share: SmbShare, *, risk: Risk = Risk.SAFE) -> Step:

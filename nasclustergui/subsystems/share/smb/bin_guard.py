@@ -9,8 +9,7 @@ from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import SHOW_STDIN, Step, in_parallel
 from nasclustergui.machines.programs.catalog import RECYCLE_BIN_CLEANER
-from nasclustergui.machines.programs.model import InstalledProgram
-from nasclustergui.machines.programs.steps import program_step, removal_step
+from nasclustergui.machines.programs.steps import forced_removal_step, program_step
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
@@ -27,8 +26,7 @@ def guard_installation_steps(nodes: Iterable[str]) -> tuple[Step, ...]:
 
 def guard_removal_step(node: str) -> Step:
     """Remove it together with the timer. An smbd that keeps running refuses what it cannot move to a bin."""
-    unused = replace(RECYCLE_BIN_CLEANER, in_use_test="false")
-    return removal_step(InstalledProgram(unused, node, unused.version))
+    return forced_removal_step(RECYCLE_BIN_CLEANER, node)
 
 
 def missing_guard_steps(state: ShareState, shares: Iterable[SmbShare]) -> LifecycleSteps:

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import replace
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step, in_parallel
 from nasclustergui.machines.programs.catalog import PREVIOUS_VERSIONS
-from nasclustergui.machines.programs.model import InstalledProgram
-from nasclustergui.machines.programs.steps import program_step, removal_step
+from nasclustergui.machines.programs.steps import forced_removal_step, program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.storage.version_parameters import UNIT, has_checked_versions
@@ -38,5 +36,4 @@ def missing_version_service_steps(state: ShareState) -> tuple[Step, ...]:
 
 
 def version_service_removal_step(node: str) -> Step:
-    unused = replace(PREVIOUS_VERSIONS, in_use_test="false")
-    return removal_step(InstalledProgram(unused, node, PREVIOUS_VERSIONS.version))
+    return forced_removal_step(PREVIOUS_VERSIONS, node)
