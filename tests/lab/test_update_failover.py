@@ -5,6 +5,8 @@ The tests build on each other.
 
 from __future__ import annotations
 
+from datetime import datetime
+
 import pytest
 
 from tests.bench.watched_lab import checkout_of
@@ -18,6 +20,7 @@ from tests.lab.cluster import Lab
 from tests.lab.failover_cluster import holder, wait_until_recovered
 from tests.lab.netns import on_hub
 from tests.lab.office_worker import OfficeWorker
+from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
 from tests.lab.services.failover_volume import ADDRESS, VOLUME
 from tests.lab.test_update_office import read_json
@@ -32,6 +35,8 @@ WARNINGS = (
     f"The settings of share {TEAM_SHARE} need an update",
     "are not restricted",
     "are not reported",
+    "can hang while Ceph is down",
+    f"The snapshots of {VOLUME} are open",
     "would be lost with",
 )
 
@@ -39,6 +44,11 @@ WARNINGS = (
 def on_team_share(office: Office, commands: str) -> str:
     with on_hub(office.lab.name):
         return smbclient(ADDRESS, TEAM_SHARE, commands)
+
+
+def earlier_snapshot(office: Office) -> str:
+    names = (snapshot["name"] for snapshot in read_json(office, f"share snapshot list {TEAM_SHARE}"))
+    return next(name for name in names if name.startswith("earlier"))
 
 
 @pytest.fixture(scope="module")
@@ -57,8 +67,11 @@ def office(cluster: Lab) -> Office:
 
 
 def test_status_warns_until_the_update(office: Office) -> None:
-    status = str(read_json(office, "status"))
-    assert [warning for warning in WARNINGS if warning not in status] == []
+    def missing_warnings() -> list[str]:
+        status = str(read_json(office, "status"))
+        return [warning for warning in WARNINGS if warning not in status]
+
+    assert wait_until(lambda: not missing_warnings(), 180, pause=2), missing_warnings()
     office.change("cluster upgrade")
     office.first_workstation.wait_until_healthy()
     assert read_json(office, "cluster upgrade --yes")["changed"] is False
@@ -68,15 +81,14 @@ def test_status_warns_until_the_update(office: Office) -> None:
 def test_what_was_stored_is_still_there(office: Office) -> None:
     assert LETTER in on_team_share(office, "get .recycle-alice/draft -")
     assert "draft" in office.run(f"share changes {TEAM_SHARE}")
-    versions = [line for line in on_team_share(office, "allinfo letter").splitlines() if line.startswith("@GMT")]
-    assert LETTER in on_team_share(office, f"get {max(versions)}/letter -")
+    taken_at = datetime.strptime(earlier_snapshot(office), "earlier_%Y%m%d-%H%M%S")
+    assert LETTER in on_team_share(office, f"get @GMT-{taken_at:%Y.%m.%d-%H.%M.%S}/letter -")
 
 
 def test_overwriting_restore_keeps_the_present_file(office: Office) -> None:
-    snapshots = read_json(office, f"share snapshot list {TEAM_SHARE}")
-    (earlier,) = (snapshot["name"] for snapshot in snapshots if snapshot["name"].startswith("earlier"))
     on_team_share(office, f"put {office.secret_file('Written afterwards')} letter")
-    office.change(f"restore files --share={TEAM_SHARE} letter --from={earlier} --overwrite")
+    options = f"--from={earlier_snapshot(office)} --overwrite --confirm={TEAM_SHARE}"
+    office.change(f"restore files --share={TEAM_SHARE} letter {options}")
     assert LETTER in on_team_share(office, "get letter -")
     kept = f"cat /srv/failover/{VOLUME}/.snaps/shares/{TEAM_SHARE}/before-restore*/letter"
     assert office.lab.sh(holder(office.lab, VOLUME), kept).stdout == "Written afterwards"
@@ -93,6 +105,8 @@ def test_safeguards_hold_in_a_power_cut_and_after_it(office: Office) -> None:
     office.first_workstation.wait_until_healthy()
     for n in office.machines:
         assert lab.hub("timeout", "1", "bash", "-c", f": < /dev/tcp/{lab.address(n)}/3300", check=False).returncode
-    with on_hub(lab.name):
+    office.change(f"share set {TEAM_SHARE} --no-recycle-bin")
+    lab.sh(holder(lab, VOLUME), f"cd /srv/failover/{VOLUME}/{TEAM_SHARE} && rm -r letter .recycle-alice")
+    with on_hub(lab.name):  # The judges expect only the office's documents.
         for judge in JUDGES.values():
             judge(office, office.documents)

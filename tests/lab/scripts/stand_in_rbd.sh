@@ -44,6 +44,9 @@ map() {
     mkdir $devices/.new$id
     echo "${2%/*}" >$devices/.new$id/pool
     echo "${2#*/}" >$devices/.new$id/name
+    echo >$devices/.new$id/pool_ns
+    echo - >$devices/.new$id/current_snap
+    sed -n 's/^[[:space:]]*fsid *= *//p' /etc/ceph/ceph.conf >$devices/.new$id/cluster_fsid
     grep -o '[0-9.]*:0/[0-9]*' $state/address >$devices/.new$id/client_addr
     mv $devices/.new$id $devices/$id
     echo /dev/rbd$id
