@@ -55,8 +55,7 @@ def plan_ceph_access(
     clients = set(before.clients).difference(denied).union(allowed)
     _refuse_covered(denied, (*before.nodes, *clients), listed=before.clients)
     is_first = cluster_filter(facts.state) is None
-    if is_first or denied:
-        _require_all_nodes(facts)
+    _require_all_nodes(facts)
     after = replace(before, clients=sorted_sources(clients))
     nodes = {host.node: host.safeguards for host in guarded_hosts(facts.state.hosts)}
     steps = port_filter_steps(nodes, after)
@@ -94,7 +93,7 @@ def _refuse_covered(denied: Sequence[str], remaining: Sequence[str], listed: Seq
 
 
 def _require_all_nodes(facts: CephAccessFacts) -> None:
-    """A node that is left out would be locked out by the first filter, or bring a removed client back."""
+    """A node that is left out would be locked out, drop a new client, or bring a removed one back."""
     if unread := [host.node for host in facts.state.hosts if host.error]:
         text = _("Could not be queried: {nodes}").format(nodes=summarize_names(unread))
         raise InvalidInput(f"{text}.", hint=_("Start or rebuild them first."))
@@ -113,11 +112,6 @@ def _consequences(
         yield Consequence(Severity.CRITICAL, title, text)
     if any(ip_network(client).prefixlen == 0 for client in after.clients):
         yield Consequence(Severity.WARN, _("Every computer that reaches the cluster has access"))
-    if unread := [host.node for host in facts.state.hosts if host.error]:
-        title = _("Could not be queried: {nodes}").format(nodes=summarize_names(unread))
-        yield Consequence(
-            Severity.WARN, title, _("Once that is resolved, choose “Update cluster…” or run “cluster upgrade”.")
-        )
 
 
 def admitted_consequence(port_filter: PortFilter) -> Consequence:

@@ -90,12 +90,12 @@ def test_repeated_changes_are_in_effect():
             plan_ceph_access(CephAccessFacts(guarded()), "office", **change)
 
 
-def test_unreachable_node_stays_admitted_and_prevents_a_removal():
+def test_unreachable_node_stays_admitted_and_prevents_a_change_of_the_clients():
     state = with_unreachable(replace(guarded(), monitors=guarded().monitors[:2]), "node3")
-    plan = plan_ceph_access(CephAccessFacts(state), "office", allow=("fd00::7",))
-    assert written_filters(plan.steps) == dict.fromkeys(NODES[:2], replace(FILTER, clients=("10.5.0.0/24", "fd00::7")))
-    with pytest.raises(InvalidInput, match="node3"):
-        plan_ceph_access(CephAccessFacts(state), "office", deny=FILTER.clients)
+    assert needed_filters(state) == {}
+    for change in ({"allow": ("fd00::7",)}, {"deny": FILTER.clients}):
+        with pytest.raises(InvalidInput, match="node3"):
+            plan_ceph_access(CephAccessFacts(state), "office", **change)
 
 
 def test_node_that_missed_a_client_gets_it():
