@@ -87,6 +87,7 @@ class PermissionsDialog(FormDialog):
         self._read_error: NasError = InvalidInput(_("Reading the permissions…"))
         self.folder: Permissions | None = None
         self.acl: Acl | None = None
+        self._requested_path = ""
         self.path = _editable_combo()
         self.open_button = button(_("Open folder"), icon="folder-open", on_click=self._open_folder)
         self.summary = Label("", "body", "text_secondary", wrap=True)
@@ -113,14 +114,14 @@ class PermissionsDialog(FormDialog):
 
     def _build(self) -> None:
         entry_fields = (Field(_("Type"), self.entry_type), Field(_("Access"), self.level))
+        tree_options = row(self.opens_narrower, self.takes_snapshot, FLEXIBLE_SPACE, gap=16)
+        switches = col(self.inheritance, self.recursive, tree_options, gap=2)
         self._editor = as_widget(
             col(
                 self.name_field,
                 side_by_side(*entry_fields, Field(_("Applies to"), self.scope)),
                 row(self.set_button, self.remove_button, self.owner_button, FLEXIBLE_SPACE, gap=8),
-                row(self.add_field("mode", _("Mode"), self.mode), self.inheritance, FLEXIBLE_SPACE),
-                self.recursive,
-                row(self.opens_narrower, self.takes_snapshot, FLEXIBLE_SPACE, gap=16),
+                row(self.add_field("mode", _("Mode"), self.mode), switches, FLEXIBLE_SPACE, gap=16),
                 gap=10,
             )
         )
@@ -164,7 +165,7 @@ class PermissionsDialog(FormDialog):
             super().keyPressEvent(event)
 
     def _open_folder(self) -> None:
-        path = self.path.currentText()
+        path = self._requested_path = self.path.currentText()
         self.show_read_error(InvalidInput(_("Reading the permissions…")))
         self._query.start(
             lambda manager, job: read_permissions(manager.nodes, self._state, self._share, path, job),
@@ -187,9 +188,12 @@ class PermissionsDialog(FormDialog):
         kind = folder.acl.kind
         path = f"/{folder.path}"
         subfolders = (posixpath.join(path, name) for name in folder.subfolders if name.isprintable())
+        typed = self.path.currentText()
         self.path.clear()
         self.path.addItems(list(dict.fromkeys((posixpath.dirname(path), path, *subfolders))))
         self.path.setCurrentIndex(self.path.findText(path))
+        if typed != self._requested_path:  # It was typed during the reading, and must not turn into this folder.
+            self.path.setEditText(typed)
         self.name.clear()
         self.name.addItems([account.samba_name for account in (*smb_groups(self._state), *smb_users(self._state))])
         self.name.addItems([name for trustee, name in SPECIAL_NAMES[kind].items() if trustee != MASK])

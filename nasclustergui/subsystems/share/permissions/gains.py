@@ -1,4 +1,4 @@
-"""Who gains access through a changed ACL."""
+"""Who gains or loses access through a changed ACL."""
 
 from __future__ import annotations
 
@@ -42,6 +42,12 @@ def acl_gain_consequences(state: ShareState, share: SmbShare, folder: Permission
     if lines:
         title = _("These changes can give more access")
         yield Consequence(Severity.INFO, title, bullet_list(lines), access_effect=AccessEffect.WIDENS)
+
+
+def acl_loss_consequences(folder: Permissions, acl: Acl) -> Iterator[Consequence]:
+    if losing := [entry for entry in wider_entries(acl, folder.acl) if not entry.is_denial]:
+        lines = (_entry_text(folder.acl, entry, folder) for entry in losing)
+        yield Consequence(Severity.WARN, _("These entries lose some or all of their access"), bullet_list(lines))
 
 
 def wider_entries(old: Acl, new: Acl) -> list[AclEntry]:

@@ -21,7 +21,7 @@ from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
 from nasclustergui.subsystems.share.permissions.checks import FolderHasAcl
 from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE, acl_command
-from nasclustergui.subsystems.share.permissions.gains import acl_gain_consequences
+from nasclustergui.subsystems.share.permissions.gains import acl_gain_consequences, acl_loss_consequences
 from nasclustergui.subsystems.share.permissions.model import (
     INHERITABLE,
     NO_PROPAGATE,
@@ -172,6 +172,7 @@ def _consequences(
     state: ShareState, share: SmbShare, folder: Permissions, acl: Acl, *, recursive: bool, opens_narrower: bool
 ) -> Iterator[Consequence]:
     yield from acl_gain_consequences(state, share, folder, acl)
+    yield from acl_loss_consequences(folder, acl)
     if recursive:
         yield from _tree_consequences(folder, acl, opens_narrower=opens_narrower)
     directory = posixpath.join(share.directory, folder.path).rstrip("/")

@@ -48,6 +48,24 @@ def test_windows_entries_are_set_and_removed(context: DialogContext) -> None:
     assert "is not opened" not in dialog.plan.effect
 
 
+def test_folder_that_is_typed_during_a_reading_is_kept(context: DialogContext, qtbot: QtBot) -> None:
+    dialog = PermissionsDialog(context, "sales")
+    qtbot.keyClicks(dialog.path, "/Projects")
+    context.reader.answers[-1](POSIX_FOLDER)
+    dialog.mode.clear()
+    qtbot.keyClicks(dialog.mode, "2750")
+    assert (dialog.path.currentText(), dialog.plan) == ("/Projects", None)
+
+
+def test_plan_names_who_loses_access(context: DialogContext, qtbot: QtBot) -> None:
+    dialog = PermissionsDialog(context, "sales")
+    context.reader.answers[-1](POSIX_FOLDER)
+    dialog.mode.clear()
+    qtbot.keyClicks(dialog.mode, "2700")
+    (loss,) = (note for note in dialog.plan.consequences if "lose some or all" in note.title)
+    assert "group@" in loss.text
+
+
 def test_plan_is_only_for_the_folder_that_is_shown(context: DialogContext, qtbot: QtBot) -> None:
     dialog = PermissionsDialog(context, "sales")
     dialog.open_button.click()
