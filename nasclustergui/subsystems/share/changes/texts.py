@@ -83,6 +83,7 @@ def recycle_bin_text(share: SmbShare, change: Change) -> str:
     folder = ".recycle-" + change.user.rpartition("\\")[2]
     text = _(
         "The recycle bin of {user} may have it, in a newer version than any snapshot or backup: {path}. "
-        "“Restore…” does not look there. If the user has been deleted, the bin went to the files' new owner, if any."
+        "If that name was taken, it starts with “Copy #”. Copy it from there; “Restore…” does not look there. "
+        "If the user has been deleted, the bin went to the files' new owner, if any."
     )
     return text.format(user=printable(change.user), path=printable(f"{folder}/{path}".rstrip("/")))

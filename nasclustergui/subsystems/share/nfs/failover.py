@@ -75,17 +75,6 @@ def export_notes(state: ShareState, export: NfsExport) -> Iterator[Consequence]:
     title = _("Clients mount from {address}, port {port}").format(address=address, port=export.port)
     text = _("When the volume moves, they pause, and keep their open files and their locks.")
     yield Consequence(Severity.INFO, title, text)
-    if export.read_write:
-        yield crash_warning()
-
-
-def crash_warning() -> Consequence:
-    """Ganesha flushes a file's data when the client asks, but never a directory."""
-    text = _(
-        "Files that were closed before are complete. Lock with flock or fcntl, not by creating a file or a directory."
-    )
-    title = _("A crash of the holder can undo the last renames, deletions and new empty files")
-    return Consequence(Severity.INFO, title, text)
 
 
 def volume_log_advice(volume: str) -> str:

@@ -76,7 +76,7 @@ def _bypasses(export: NfsExport, share: SmbShare) -> bool:
 
 def _refuse_bypass(exports: list[NfsExport], shares: list[SmbShare], accepted: Collection[NfsRisk]) -> None:
     if exports and shares and NfsRisk.BYPASS not in accepted:
-        text = _("The clients of NFS export {exports} would reach the files of {shares}, whoever that share admits.")
+        text = _("The clients of NFS export {exports} would reach the files of {shares} without its restrictions.")
         hint = _("Use separate directories, or accept this (--accept-nfs-bypass).")
         paths = summarize_names(export.path for export in exports)
         names = summarize_names(share.name for share in shares)

@@ -16,7 +16,6 @@ from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import ExportRow, export_columns, export_rows, mount_command
 from nasclustergui.subsystems.share.nfs.consequences import stale_content_warning
-from nasclustergui.subsystems.share.nfs.failover import crash_warning
 from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.row_details import RowDescription
@@ -59,12 +58,13 @@ class ExportsTable(ShareStateTable[ExportRow]):
         export = row.data.export
         facts = []
         if export is not None:
-            limit = crash_warning() if export.is_on_failover_volume else stale_content_warning()
             facts = [
                 (_("Served by"), ", ".join(self.state.nfs.serving_nodes(export))),
                 (_("Mount command"), mount_command(self.state, export)),
-                (_("Known limit"), join_sentences(limit.title, limit.text)),
             ]
+            if not export.is_on_failover_volume:
+                limit = stale_content_warning()
+                facts.append((_("Known limit"), join_sentences(limit.title, limit.text)))
         return RowDescription(_("NFS export"), nfs_export_path(row.key), facts)
 
     def read_error(self, state: ShareState) -> NasError | None:

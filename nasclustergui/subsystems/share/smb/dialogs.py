@@ -38,7 +38,7 @@ from nasclustergui.subsystems.share.smb.plans import (
     require_registry_share,
 )
 from nasclustergui.subsystems.share.smb.presets import preset_spec, purpose_description, purpose_title
-from nasclustergui.subsystems.share.smb.validation import parse_size_limit
+from nasclustergui.subsystems.share.smb.validation import parse_size_limit, validate_name
 from nasclustergui.subsystems.share.storage.lookup import shareable_volumes, storage_named, storage_of
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.subsystems.share.users.model import smb_groups, smb_users
@@ -259,6 +259,7 @@ class CreateShareDialog(_ShareForm):
 
     def make_plan(self) -> Plan:
         name = self.name.text().strip()
+        validate_name(name)
         spec = replace(self._preset(), name=name, directory=self.directory.text().strip() or name, **self._settings())
         storage = storage_named(self._state, spec.volume)
         require_features(storage, spec)
