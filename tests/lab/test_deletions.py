@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from nasclustergui.cluster.side_effects.watch import OUTAGE_CHECK_VARIABLE
 from tests.lab.cluster import Lab
 from tests.lab.deletions import NEWCOMER, DeletionTrial, Site
 from tests.lab.failover_cluster import holder
@@ -73,7 +74,8 @@ def test_size_limit(volume: Site) -> None:
     assert "NT_STATUS_DISK_FULL" in site.client("put /bin/bash large")
 
 
-def test_limit_below_the_usage(volume: Site) -> None:
+def test_limit_below_the_usage(volume: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv(OUTAGE_CHECK_VARIABLE, "off")  # It would rightly report that the share is full.
     site = volume.with_share("lowered", "--flat-recycle-bin")
     trial = DeletionTrial(site)
     site.on_node("dd if=/dev/urandom of=film bs=1M count=15 conv=fsync")
