@@ -13,6 +13,7 @@ print_owner "$1" /etc/hosts "$(uname -n)"
 grep -qsx base "$2" && echo "@set-up yes"
 grep -qsx failover-volume "$2" && echo "@failover-volume yes"
 [ -e /etc/ceph/ceph.conf ] && echo "@ceph-configuration yes"
+[ -e /etc/ceph/nascluster-filter.nft ] && echo "@ceph-filter yes"
 for directory in /var/lib/ceph/osd/ceph-*; do
   [ -e "$directory/block" ] || continue
   unit=ceph-osd@${directory##*-}

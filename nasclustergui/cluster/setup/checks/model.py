@@ -128,6 +128,7 @@ class MachineSurvey:
         is_set_up: Whether a run of the setup has completed it. Later runs do not repair it.
         has_failover_volume: Whether a run has completed it with a failover volume instead of GlusterFS.
         missing_drivers: Which of the kernel modules that a failover volume needs it lacks.
+        has_ceph_filter: Whether it admits only the nodes and the named clients to Ceph's ports.
         osds_by_disk: The OSD on each disk that has one, by device path.
         cloud_init_manages_hosts: Whether cloud-init rewrites /etc/hosts at every boot.
         brick_port_range: The first and the last port that glusterd may give to a brick.
@@ -156,6 +157,7 @@ class MachineSurvey:
     has_failover_volume: bool = False
     missing_drivers: tuple[str, ...] = ()
     has_ceph_configuration: bool = False
+    has_ceph_filter: bool = False
     osds_by_disk: Mapping[str, OsdUnit] = field(default_factory=dict)
     cloud_init_manages_hosts: bool = False
     masked_units: frozenset[str] = frozenset()

@@ -237,12 +237,13 @@ def _check_link(
 
 def _check_blocked_ports(machine: MachineSurvey, other: MachineSurvey, address: str) -> Iterator[CheckResult]:
     """Report the blocked ports of the other machine, unless the setup is going to open them."""
+    are_set_up = machine.is_set_up and other.is_set_up
+    filtered = (*CEPH_MONITOR_PORTS, *_OSD_PORT_RANGE) if other.has_ceph_filter and not are_set_up else ()
     blocked = sorted(
         port
         for (ip, port), status in machine.outbound_ports.items()
-        if ip == address and status in (PortStatus.TIMED_OUT, PortStatus.UNREACHABLE)
+        if ip == address and port not in filtered and status in (PortStatus.TIMED_OUT, PortStatus.UNREACHABLE)
     )
-    are_set_up = machine.is_set_up and other.is_set_up
     can_be_opened = other.firewall.kind is not FirewallKind.NONE and not other.firewall.unsupported_reason
     if not blocked or (can_be_opened and not are_set_up):
         return

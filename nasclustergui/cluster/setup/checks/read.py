@@ -115,6 +115,7 @@ def parse_machine_survey(node: str, result: Result) -> MachineSurvey:
             has_failover_volume="failover-volume" in tags,
             missing_drivers=tuple(tags.get("missing-driver", ())),
             has_ceph_configuration="ceph-configuration" in tags,
+            has_ceph_filter="ceph-filter" in tags,
             osds_by_disk={disk: OsdUnit(unit, is_active=state == "active") for unit, state, disk in osds},
             cloud_init_manages_hosts="generated-hosts" in tags,
             masked_units=frozenset(unit.removesuffix(".service") for unit in tags.get("masked", ())),

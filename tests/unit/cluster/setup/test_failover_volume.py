@@ -20,6 +20,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan
 from nasclustergui.machines.block_devices.model import DiskFinding, DiskFindingKind, DiskSurvey
 from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind
+from nasclustergui.machines.joining.model import PortStatus
 from nasclustergui.machines.packages import required_packages
 from nasclustergui.subsystems.share.failover.facts import OsdDisk, PoolFacts
 from nasclustergui.subsystems.share.setup.model import CtdbFacts
@@ -121,6 +122,14 @@ def test_checks_block_only_a_failover_volume(changes: dict[str, Any], text: str)
     (finding,) = report_with(survey(1, **changes), description=WITH_DISKS).blocking_findings
     assert text in finding.text
     assert not report_with(survey(1, **changes)).blocking_findings
+
+
+@pytest.mark.parametrize(("has_filter", "ports"), [(True, "2380"), (False, "2380, 3300, 7568")])
+def test_filter_of_ceph_does_not_block_a_machine_that_the_setup_will_admit(has_filter: bool, ports: str) -> None:
+    node = survey(2, has_ceph_filter=has_filter)
+    machine = survey(1, outbound_ports={(node.address, port): PortStatus.TIMED_OUT for port in (2380, 3300, 7568)})
+    (finding,) = report_with(machine, node, description=WITH_DISKS).blocking_findings
+    assert finding.text == f"The machine cannot reach port {ports} on node2"
 
 
 def test_checks_warn_of_too_little_memory_for_the_osds() -> None:
