@@ -178,6 +178,8 @@ def close_and_delete_folder(office: Office, folder: str, name: str) -> None:
     for each in (name, f"{folder}-kept"):
         office.delete("ann", each, witness=ANCHOR)
     office.change("ann", f"rmdir {folder}")
+    assert not [finding for finding in office.findings() if " reads " in finding and f"{folder}/" in finding]
+    office.change("ann", f"mkdir {folder}")  # Samba 4.17 opens no version in a deleted folder (its bug 15544).
 
 
 def rename_and_close_folder(office: Office, folder: str, name: str) -> None:
