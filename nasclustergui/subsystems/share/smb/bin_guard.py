@@ -5,15 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from nasclustergui.core.events import Action, Problem, Severity
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Step, in_parallel
 from nasclustergui.machines.programs.catalog import RECYCLE_BIN_CLEANER
 from nasclustergui.machines.programs.steps import forced_removal_step, program_step
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins
+from nasclustergui.subsystems.share.smb.health import nodes_without_bin_guard
 from nasclustergui.subsystems.share.smb.restart import restart_outdated_smbd_step, samba_restart_consequence
 
 
@@ -31,7 +30,7 @@ def guard_removal_step(node: str) -> Step:
 
 def missing_guard_steps(state: ShareState, shares: Iterable[SmbShare]) -> LifecycleSteps:
     """Start the guard where these shares lack it, on one node after the other. The status reports an offline one."""
-    nodes = _unguarded_nodes(state, shares)
+    nodes = nodes_without_bin_guard(state, shares)
     if not nodes:
         return LifecycleSteps()
     steps = (*guard_installation_steps(nodes), *map(restart_outdated_smbd_step, nodes))
@@ -39,7 +38,7 @@ def missing_guard_steps(state: ShareState, shares: Iterable[SmbShare]) -> Lifecy
 
 
 def bin_guard_needs(state: ShareState) -> Iterator[NodeNeed]:
-    for node in _unguarded_nodes(state, state.shares):
+    for node in nodes_without_bin_guard(state, state.shares):
         yield NodeNeed(
             key=f"share/bin-guard/{node}",
             title=RECYCLE_BIN_CLEANER.label,
@@ -48,22 +47,3 @@ def bin_guard_needs(state: ShareState) -> Iterator[NodeNeed]:
             steps=(*guard_installation_steps([node]), restart_outdated_smbd_step(node)),
             consequences=(samba_restart_consequence(),),
         )
-
-
-def bin_guard_problems(state: ShareState) -> Iterator[Problem]:
-    if nodes := _unguarded_nodes(state, state.shares):
-        text = _("smbd on {nodes} runs without the guard of the recycle bins, and deletes what it cannot move there.")
-        yield Problem(
-            key="share/recycle-bins/unguarded",
-            severity=Severity.WARN,
-            title=_("Deleted files can bypass the recycle bins"),
-            text=text.format(nodes=summarize_names(nodes)),
-            advice=(_("Run “cluster upgrade”."),),
-            action=Action("cluster.update", subject="", label=_("Update cluster…")),
-        )
-
-
-def _unguarded_nodes(state: ShareState, shares: Iterable[SmbShare]) -> list[str]:
-    readable = (node for node in state.clustered_nodes if not (node.error or node.config_error))
-    unguarded = [node.name for node in readable if node.lacks_bin_guard]
-    return unguarded if unguarded and any(map(has_own_bins, shares)) else []

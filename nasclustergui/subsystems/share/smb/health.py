@@ -18,7 +18,7 @@ from nasclustergui.subsystems.share.ctdb.health import OUTAGE_PROBLEM_KEY, show_
 from nasclustergui.subsystems.share.model import LocalUser, ShareNode, ShareState, SmbShare
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT
 from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason, reached_connection_limit
-from nasclustergui.subsystems.share.smb.bin_guard import bin_guard_problems
+from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.recycle_bins import CLEANER_UNIT
 from nasclustergui.subsystems.share.storage.version_parameters import SNAPSHOT_DELIMITER
@@ -36,7 +36,7 @@ def share_problems(state: ShareState) -> Iterator[Problem]:
     yield from _admission_problems(state)
     yield from _restriction_problems(state)
     yield from _registry_problems(state)
-    yield from bin_guard_problems(state)
+    yield from _bin_guard_problems(state)
     yield from _recycle_problems(state)
     clustered = {node.name for node in state.clustered_nodes if node.global_parameters}
     for share in shares:
@@ -333,3 +333,22 @@ def _uncoordinated_servers(state: ShareState, shares: list[SmbShare]) -> list[st
 
 def _show_action(share: SmbShare) -> Action:
     return Action("share.smb", subject=share.name, label=_("Show share"))
+
+
+def _bin_guard_problems(state: ShareState) -> Iterator[Problem]:
+    if nodes := nodes_without_bin_guard(state, state.shares):
+        text = _("smbd on {nodes} runs without the guard of the recycle bins, and deletes what it cannot move there.")
+        yield Problem(
+            key="share/recycle-bins/unguarded",
+            severity=Severity.WARN,
+            title=_("Deleted files can bypass the recycle bins"),
+            text=text.format(nodes=summarize_names(nodes)),
+            advice=(_("Run “cluster upgrade”."),),
+            action=Action("cluster.update", subject="", label=_("Update cluster…")),
+        )
+
+
+def nodes_without_bin_guard(state: ShareState, shares: Iterable[SmbShare]) -> list[str]:
+    readable = (node for node in state.clustered_nodes if not (node.error or node.config_error))
+    unguarded = [node.name for node in readable if node.lacks_bin_guard]
+    return unguarded if unguarded and any(map(has_own_bins, shares)) else []
