@@ -14,8 +14,6 @@ from contextlib import suppress
 from types import ModuleType
 from typing import TYPE_CHECKING, NoReturn
 
-import nasclustergui
-
 if TYPE_CHECKING:
     from argparse import Namespace
 
@@ -28,7 +26,6 @@ def main(argv: Sequence[str] | None = None) -> int:
     if argv is not None:
         options = _parse_arguments(argv)
         return _run_window(options) if options.command is None else _run_command(options)
-    nasclustergui.adds_aliases_on_import = False
     default_thresholds = gc.get_threshold()
     gc.set_threshold(COMMAND_GC_THRESHOLD)
     try:

@@ -11,7 +11,6 @@ from functools import cache
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 
 if TYPE_CHECKING:
@@ -308,19 +307,11 @@ def _cached_subsystems(*_more: RegistryEntry) -> tuple[Subsystem[Any, Any], ...]
 
 @cache
 def _load_subsystem(package: str) -> Subsystem[Any, Any]:
-    if not package.startswith("nasclustergui."):
-        from nasclustergui.deprecated import install_aliases
-
-        install_aliases()
     subsystem: Subsystem[Any, Any] = import_module(f"{package}.subsystem").SUBSYSTEM
     return subsystem
 
 
 def _load_page_module(package: str) -> Any:
-    if not package.startswith("nasclustergui."):
-        from nasclustergui.deprecated import install_aliases
-
-        install_aliases(qt=True)
     return import_module(f"{package}.page")
 
 
@@ -352,7 +343,3 @@ def profile_form_part_classes() -> list[type]:
 def configured_subsystems(profile: Profile) -> tuple[Subsystem[Any, Any], ...]:
     """Return the subsystems that a cluster with this profile has."""
     return tuple(subsystem for subsystem in subsystems() if subsystem.not_configured_error(profile) is None)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -11,11 +11,9 @@ from pathlib import Path
 
 import pytest
 
-import nasclustergui
 from tests.tools.results import failure_log
 from tests.tools.tiers import NOT_SLOW
 
-nasclustergui.adds_aliases_on_import = False  # as in the application
 os.environ.setdefault("QT_QPA_PLATFORM", "offscreen")
 os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # its threads spin for 0.1 s when NumPy is imported
 OUTPUT = Path(__file__).resolve().parent / "output"

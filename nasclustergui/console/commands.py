@@ -6,9 +6,8 @@ import argparse
 import math
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _, languages
 
 # Adds the common options; the flag is True for a command that makes changes.
@@ -240,7 +239,3 @@ def add_subcommand(
 def listed_commands(subparsers: Any) -> dict[str, Any]:
     """Return the parsers in argparse's subparsers object by name, without aliases and hidden commands."""
     return {entry.dest: subparsers.choices[entry.dest] for entry in subparsers._choices_actions}
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

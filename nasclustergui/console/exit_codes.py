@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 from enum import IntEnum
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core import errors
 from nasclustergui.core.bugs import Bug
 from nasclustergui.core.postcondition import PostconditionFailed
@@ -89,7 +87,3 @@ def exit_code(error: BaseException) -> Exit:
     if isinstance(error, errors.StoreError) and error.request_rejected:
         return Exit.FAILED
     return _code_and_status(error)[1]
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

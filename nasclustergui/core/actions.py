@@ -7,9 +7,8 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import cache
 from pkgutil import resolve_name
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.clock import is_playback
 from nasclustergui.core.i18n import _, untranslated_text
 from nasclustergui.core.resources import resource_text
@@ -139,7 +138,3 @@ def object_action_items(
     on_rows = (action for action in actions if not action.needs_no_selection and action.id != "open")
     applicable = (action for action in on_rows if action.applies_to(item))
     return action_items(applicable, place, parent_name=name, category=category, row_key=row_key or name)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -5,9 +5,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.errors import CommandFailed
 from nasclustergui.core.masking import mask_arguments
 from nasclustergui.core.secret import Secret, hide_secrets, secrets_held
@@ -124,7 +122,3 @@ def check_result(node: str, command: Command, result: Result) -> Result:
     if result.status:
         raise CommandFailed(node, str(command), result.status, result.stderr, stdout=result.stdout)
     return result
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

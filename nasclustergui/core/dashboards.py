@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, NamedTuple
-
-from nasclustergui import deprecated_names
+from typing import NamedTuple
 
 RATE_INTERVAL = "$__rate_interval"  # Grafana substitutes an interval that is long enough at any zoom level
 
@@ -52,7 +50,3 @@ class GrafanaDashboard(NamedTuple):
     panels: Iterable[GrafanaPanel]
     requirement_text: str = ""
     has_node_selector: bool = False
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -4,9 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
-
-from nasclustergui import deprecated_names
 
 MOUNTED_BY_GLUSTERD = ("/run/gluster/snaps/", "/var/run/gluster/snaps/")  # active or restored snapshots, and clones
 THIN_DATA_WARN_PERCENT = 90  # A prepared brick alone can fill 85 % of its thin pool.
@@ -73,7 +70,3 @@ def find_mount_point(path: str, mounts: Iterable[str]) -> str | None:
     """Return the longest mount point that contains the path, or None."""
     candidates = [mount for mount in mounts if mount and (path == mount or path.startswith(mount.rstrip("/") + "/"))]
     return max(candidates, key=len, default=None)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.events import Action, Severity
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.stored import stored_as
@@ -76,7 +75,3 @@ class Drift(NamedTuple):
 def most_common[H: Hashable](values: Iterable[H]) -> H:
     """Return the most common value, or the first one in a tie."""
     return Counter(values).most_common(1)[0][0]
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -7,9 +7,8 @@ exit status, stderr). Exceptions from libraries are translated once, in the I/O 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Self
+from typing import Self
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.missing_packages import MissingPackages
 from nasclustergui.core.text import elide_scripts
@@ -306,7 +305,3 @@ class LockLost(NasError):
 
 class Cancelled(Exception):
     """Unwinds an operation that the user cancelled. It is never shown."""
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

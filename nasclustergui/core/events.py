@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import IntEnum, StrEnum
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.stored import stored_as
 
 
@@ -163,7 +162,3 @@ class Event:
     text: str = ""
     subject: str = ""
     kind: TimelineEventKind = TimelineEventKind.OTHER
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -6,12 +6,11 @@ import math
 from collections import deque
 from collections.abc import Callable, Mapping, Sequence
 from itertools import chain, pairwise
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 import numpy as np
 import numpy.typing as npt
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.series import Series, TimeArray
 
 MAX_READINGS = 600  # Half an hour at one reading every three seconds.
@@ -106,7 +105,3 @@ class MetricHistory:
         for series, value in zip(series_by_metric.values(), values.tolist(), strict=True):
             if len(series) or not math.isnan(value):  # A chart must not show a gap before its first value.
                 series.append(current.at, value)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

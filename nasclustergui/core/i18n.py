@@ -8,9 +8,7 @@ import re
 from collections.abc import Iterable
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.resources import bundled_path
 
 DOMAIN = "nasclustergui"
@@ -110,7 +108,3 @@ def summarize_names(names: Iterable[str], limit: int = 4) -> str:
     shown = ", ".join(unique[:limit])
     remaining = len(unique) - limit
     return _("{names} and {n} more").format(names=shown, n=remaining) if remaining > 0 else shown
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -7,9 +7,8 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 from enum import IntEnum
 from itertools import combinations
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import estimate_text
@@ -180,7 +179,3 @@ def format_node_sets(*sets: Collection[str]) -> str:
 
 def _display_name(node: str) -> str:
     return node or _("a node outside the profile")
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

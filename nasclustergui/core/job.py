@@ -8,9 +8,8 @@ import time
 from collections import deque
 from collections.abc import Callable, Mapping
 from enum import StrEnum
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.side_effects import SideEffects
 
@@ -174,7 +173,3 @@ class Job:
                     self._cancel_callbacks.remove(callback)
 
         return unregister
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -9,9 +9,7 @@ from dataclasses import dataclass, field, replace
 from difflib import unified_diff
 from enum import StrEnum
 from itertools import islice
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.command import Command
 from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.events import Severity, sort_by_severity
@@ -414,7 +412,3 @@ def is_confirmed(plan: Plan, profile: Profile, typed: str) -> bool:
     """Return whether the typed text matches the required confirmation, if any, ignoring surrounding whitespace."""
     expected = required_confirmation(plan, profile).strip()
     return not expected or typed.strip() == expected
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

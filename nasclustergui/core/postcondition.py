@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
@@ -99,7 +97,3 @@ class PostconditionFailed(NasError):
         expectation = _("Expected: {expected}.").format(expected=expected)
         hint = _("Find the cause of the difference before you try again.")
         super().__init__(join_sentences(summary, expectation, *differences), hint=hint)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -5,10 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlsplit
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 
 
@@ -287,7 +286,3 @@ def without_node(profile: Profile, name: str) -> Profile:
         profile = with_service_nodes(profile, service, remaining)
     balancers = tuple(entry for entry in profile.balancers if entry != name)
     return replace(profile, nodes=tuple(entry for entry in profile.nodes if entry.name != name), balancers=balancers)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

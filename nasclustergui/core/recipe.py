@@ -10,9 +10,8 @@ from collections.abc import Callable, Hashable, Mapping
 from contextvars import ContextVar
 from dataclasses import replace
 from functools import wraps
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Recipe
@@ -107,7 +106,3 @@ class Replanner:
 
 # Takes an earlier reading and returns the current one. Raises NasError, or InvalidInput if the object no longer exists.
 PlanInputReader = Callable[[Any, Replanner], object]
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from enum import IntEnum
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.job import Job
 
 
@@ -78,7 +77,3 @@ class SearchSource(NamedTuple):
 
     title: str
     load: Callable[[Job], Iterable[SearchItem]]
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

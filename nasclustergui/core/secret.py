@@ -4,10 +4,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from typing import TYPE_CHECKING
 from weakref import WeakValueDictionary
-
-from nasclustergui import deprecated_names
 
 _MIN_SUBSTRING_LENGTH = 4  # Shorter secrets are only masked as whole words.
 
@@ -63,7 +60,3 @@ def hide_secrets(text: str) -> str:
             else:
                 text = text.replace(form, "***")
     return text
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -5,9 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import cached_property
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_percent
 
@@ -183,7 +182,3 @@ class Topology:
 def online_count_text(online: int, total: int) -> str:
     """Return the status text of a row that has lost members."""
     return _("{online} of {total} online").format(online=online, total=total)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -7,9 +7,7 @@ from collections.abc import Callable, Mapping
 from contextlib import ExitStack, nullcontext, suppress
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import (
     AuditFailed,
@@ -294,7 +292,3 @@ def _build_or_outdated(build: Callable[[], Plan]) -> Plan:
         return build()
     except InvalidInput as error:
         raise PlanOutdated(str(error), hint=error.hint or _("Nothing was done."), details=error.details) from error
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

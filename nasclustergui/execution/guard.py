@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.cluster_lock import LockState, LockStatus
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -86,7 +85,3 @@ class NullLockGuard:
 def lock_unavailable_text(reason: str) -> str:
     """Return the notice that the lock is unavailable. `reason` is a sentence."""
     return f"{_('Cluster lock unavailable.')} {reason}"
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -8,7 +8,6 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, TypeGuard
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.disks import Disk
@@ -206,7 +205,3 @@ def _sample_when_connected(node: SshNode, gap: float, wait: float, job: Job) -> 
     except DeadlineExceeded:
         return None
     return sample_once(node, gap, job=job)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.sudo_refusals import SudoRefusal
@@ -68,7 +66,3 @@ class NodesState:
 
     def node(self, name: str) -> NodeState | None:
         return self.by_name.get(name) or next((node for node in self.nodes if node.name == name), None)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -11,9 +11,7 @@ from contextlib import ExitStack, suppress
 from dataclasses import replace
 from operator import itemgetter
 from pathlib import Path
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.errors import InvalidInput, NotRecorded
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
@@ -195,7 +193,3 @@ def open_files(paths: Iterable[Path]) -> list[RecordingFile]:
     if last_error is not None and not opened:
         raise last_error
     return [file for _span, file in sorted(opened, key=itemgetter(0))]
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

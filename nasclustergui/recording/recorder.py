@@ -12,9 +12,8 @@ import time
 from collections import defaultdict
 from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.bugs import log_bug
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError
@@ -211,7 +210,3 @@ class Recorder:
                 key: last._replace(answer=last.answer._replace(since=now)) for key, last in self._latest.items()
             }
             return [last.answer for last in self._latest.values()]
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -12,7 +12,6 @@ from dataclasses import replace
 from functools import wraps
 from typing import TYPE_CHECKING, Any, Concatenate, Protocol, runtime_checkable
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.codec import from_json_data, type_hints
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
@@ -197,7 +196,3 @@ def record_and_replay[K: HasStateRecorder, **P, T](
         return read_live() if manager.state_recorder is None else manager.state_recorder.read(read_live)
 
     return wrapper
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

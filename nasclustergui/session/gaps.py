@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, Protocol
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.machines.daemons.coverage import (
     CoverageGap,
@@ -76,7 +75,3 @@ def _inventory(state: DiscoveredCluster) -> DaemonInventory:
         if hasattr(module, "rescheduled_containers") and (subsystem_state := state.state_of(subsystem)) is not None:
             rescheduled.update(module.rescheduled_containers(subsystem_state))
     return DaemonInventory(state.profile, scans, frozenset(rescheduled))
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

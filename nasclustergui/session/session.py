@@ -11,7 +11,6 @@ from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import Cancelled, InvalidInput, NasError
@@ -501,7 +500,3 @@ def skip_slow_nodes(
 
     threading.Thread(target=skip_reported_nodes, name="skip-offline-nodes", daemon=True).start()
     nodes.stop_waiting_for(nodes.wait_for_connections(LONG_GRACE, max_wait))
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

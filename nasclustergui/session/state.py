@@ -10,7 +10,6 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.disks import Disk, find_mount_point
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
@@ -213,7 +212,3 @@ class ReadingAfterPlan:
 
     states: Mapping[str, Any] = field(default_factory=dict)
     has_same_probes: bool = False
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

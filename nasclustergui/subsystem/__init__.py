@@ -7,9 +7,6 @@ A reading is one call of `Manager.read`. A plan is a list of steps that the user
 the object that runs a step, usually the subsystem's manager.
 """
 
-from typing import TYPE_CHECKING
-
-from nasclustergui import deprecated_names
 from nasclustergui.subsystem.base import PlanHooks, SearchHooks, Subsystem
 from nasclustergui.subsystem.binding import lazy_hook
 from nasclustergui.subsystem.health import HealthHooks, ProbeHooks
@@ -52,6 +49,3 @@ __all__ = [
     "Subsystem",
     "lazy_hook",
 ]
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -7,7 +7,6 @@ from collections.abc import Callable
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -104,7 +103,3 @@ class StoreLockGuard:
         """Release the lock if a plan still holds it. May block briefly."""
         if self.is_held:
             self._lock.close()
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -11,7 +11,6 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.cluster_lock import LockHolder, LockState, LockStatus
 from nasclustergui.core.errors import Cancelled, LockHeld, LockLost, NasError, StoreError
@@ -460,7 +459,3 @@ class LockObserver:
             holder = parse_holder(kv)
             is_own_lock = holder.instance_id == self._instance
             self.status = LockStatus(LockState.HELD_BY_US if is_own_lock else LockState.HELD_BY_OTHER, holder)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -5,9 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING
-
-from nasclustergui import deprecated_names
 
 
 @dataclass(frozen=True)
@@ -81,7 +78,3 @@ def _matches(process: str, pattern: str) -> bool:
     """Like `fnmatchcase`, but without compiling a pattern whose first letter rules it out."""
     first = pattern[:1]
     return (first in "*?[" or process.startswith(first)) and fnmatchcase(process, pattern)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

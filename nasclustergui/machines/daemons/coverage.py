@@ -6,9 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 from functools import cached_property
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.profile import Profile
 from nasclustergui.machines.daemons.catalog import ClusterService
@@ -132,7 +130,3 @@ def with_container_note(reason: str, daemons: Iterable[Daemon]) -> str:
     if any(daemon.in_container for daemon in daemons):
         return join_sentences(reason, _("The service runs in a container."))
     return reason
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -5,9 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from ipaddress import ip_address
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.profile import Profile
 
 
@@ -58,7 +56,3 @@ def is_loopback_or_wildcard(host: str) -> bool:
     except ValueError:
         return host == "localhost"
     return address.is_loopback or address.is_unspecified
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.stored import stored_as
 
 
@@ -66,7 +64,3 @@ class NodeDaemons:
     def daemons_of(self, service: str) -> tuple[Daemon, ...]:
         """Return the daemons of the service with this ID."""
         return tuple(daemon for daemon in self.daemons if daemon.service_id == service)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

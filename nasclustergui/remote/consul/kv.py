@@ -6,10 +6,8 @@ import threading
 from collections.abc import Sequence
 from dataclasses import replace
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 from weakref import WeakSet
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
@@ -175,7 +173,3 @@ class ConsulStore:
             if self._closed:
                 worker.stop()
         return worker
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -11,9 +11,7 @@ The results of methods marked `@record_and_replay` are stored in recordings and 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
@@ -305,7 +303,3 @@ def watch_range(
 ) -> KeyWatch:
     """Watch the keys in [start, end), like `EtcdClient.watch_prefix`. Does not block."""
     return client.watch((start or _OPEN_END, _OPEN_END if end is None else end), on_events, on_state, start_revision)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

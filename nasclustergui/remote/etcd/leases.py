@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.stored import stored_as
 from nasclustergui.remote.etcd.connection import MemberConnection
@@ -88,7 +87,3 @@ class EtcdLeases(EtcdSession):
         keeper = LeaseKeeper(self, lease, ttl)
         self.stop_on_close(keeper)
         return keeper
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

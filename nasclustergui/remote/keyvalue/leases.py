@@ -6,9 +6,8 @@ import logging
 import threading
 import time
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.job import Job
 
@@ -77,7 +76,3 @@ class LeaseKeeper:
         self.lost = not self._stop.is_set()
         if self.lost:
             self.on_lost()
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -11,7 +11,6 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown, NasError, NodeError
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.threads import DaemonPool
@@ -283,7 +282,3 @@ class SshNodes:
             node.link.close()
         if self._cached_connector is not None:
             self._cached_connector.close()
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -5,9 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.core import units
 from nasclustergui.core.units import NBSP
 
@@ -89,7 +87,3 @@ MILLISECONDS = Quantity(
 def memory_quantity(total: int) -> Quantity:
     """Return the quantity that shows percentages (0–100) of `total` as bytes."""
     return Quantity(units.format_size, fixed_axis_max=100.0, factor=total / 100.0, base=1024) if total > 0 else PERCENT
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -5,13 +5,12 @@ are many.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 import numpy as np
 import numpy.typing as npt
 from PySide6.QtGui import QColor, QImage
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.series import TimeArray, ValueArray
 from nasclustergui.ui.charts.axis import Quantity, ValueAxis
 from nasclustergui.ui.charts.canvas import CanvasScale, ChartCanvas
@@ -221,7 +220,3 @@ def _to_image(pixels: npt.NDArray[np.uint32], dpr: float) -> QImage:
     image = QImage(pixels.data, width, height, 4 * width, QImage.Format.Format_RGB32).copy()
     image.setDevicePixelRatio(dpr)
     return image
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

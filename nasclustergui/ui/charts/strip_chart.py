@@ -6,14 +6,12 @@ import math
 import time
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 import numpy as np
 from PySide6.QtCore import QEvent, QPointF, QRectF, QSize, Qt, Signal
 from PySide6.QtGui import QEnterEvent, QKeyEvent, QMouseEvent, QPainter, QPaintEvent, QPen, QPixmap, QResizeEvent
 from PySide6.QtWidgets import QSizePolicy, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core import units
 from nasclustergui.core.clock import is_playback, wall_time
 from nasclustergui.core.i18n import _
@@ -399,7 +397,3 @@ def refresh_together(charts: Iterable[StripChart]) -> None:
 def _now_label() -> str:
     """Return the label for the right end of the time axis."""
     return time.strftime("%H:%M", time.localtime(wall_time())) if is_playback() else _("now")
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from PySide6.QtCore import QEvent, QObject, QPointF, QRectF, QSize, Qt, Signal
 from PySide6.QtGui import QHelpEvent, QKeyEvent, QMouseEvent, QPainter, QPaintEvent, QPen, QWheelEvent
 from PySide6.QtWidgets import QSizePolicy, QToolTip, QWidget
 from shiboken6 import isValid
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.series import ValueArray
@@ -493,7 +492,3 @@ def _legend_entry_width(rendered: RenderedChart) -> float:
     value = _("Last seen {time}").format(time=short_time(min(last_seen))) if last_seen else f"{highest}0"
     name_width = max(theme.text_width(name, "caption") for name in rendered.names)
     return _LEGEND_LINE_LENGTH + 12 + name_width + theme.text_width(value, "caption")
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

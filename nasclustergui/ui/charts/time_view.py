@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QObject, Qt, Signal
 from PySide6.QtGui import QKeyEvent, QWheelEvent
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event
 
@@ -163,7 +161,3 @@ class TimeViewport(QObject):
         else:
             return False
         return True
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from PySide6.QtCore import QEvent, Qt
 from PySide6.QtGui import QGuiApplication
 from PySide6.QtWidgets import QDialog, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.bugs import as_nas_error, is_bug
 from nasclustergui.core.errors import Cancelled, NotRecorded
 from nasclustergui.core.i18n import _
@@ -141,7 +140,3 @@ def show_error(parent: QWidget | None, error: BaseException) -> ErrorDialog | No
     dialog = ErrorDialog(error, parent)
     dialog.open()
     return dialog
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

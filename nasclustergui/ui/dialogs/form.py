@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from PySide6.QtCore import QEvent, QSize, Signal
 from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit, QPlainTextEdit, QRadioButton, QSpinBox, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
@@ -171,7 +170,3 @@ class FormDialog(ValidatingDialog):
             is_empty = isinstance(field.editor, QLineEdit) and not field.editor.text()
             field.set_error_text(reason if field is invalid_field and not is_empty else "")
         return reason
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -6,13 +6,11 @@ Every dialog that can affect a cluster shows the cluster's name.
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QEvent, QSize, Qt
 from PySide6.QtGui import QKeyEvent, QKeySequence, QResizeEvent, QShortcut, QShowEvent
 from PySide6.QtWidgets import QAbstractItemView, QDialog, QLayout, QPushButton, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.ui.screen_size import max_layout_width, max_window_size
@@ -265,7 +263,3 @@ class ConfirmationDialog(SmallDialog):
         confirm_button.clicked.connect(self.accept)
         self.accepted.connect(on_confirm)
         self.finished.connect(self.deleteLater)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QObject, Signal
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.bugs import as_nas_error
 from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.i18n import _
@@ -106,7 +104,3 @@ class LatestQuery[H]:
         self._number += 1
         if self._job is not None:
             self._job.cancel()
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

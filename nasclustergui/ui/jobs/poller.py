@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QObject, Qt, Signal, Slot
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -191,7 +189,3 @@ class Poller(QObject):
             _("Timed out after {time}").format(time=waited),
             hint=_("The data is refreshed as soon as the cluster responds."),
         )
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

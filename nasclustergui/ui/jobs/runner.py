@@ -9,12 +9,11 @@ import time
 from collections import deque
 from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from PySide6.QtCore import QObject, Qt, Signal, Slot
 from shiboken6 import isValid
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.bugs import log_bug
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.i18n import _
@@ -312,7 +311,3 @@ def _cancel_all(jobs: list[Job]) -> None:
             job.cancel()
         except Exception as error:  # One failing cancel handler must not keep the other jobs running
             job.write_output("", _("The job could not be cancelled: {error}").format(error=error))
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING
 
 from PySide6.QtWidgets import QSizePolicy, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.ui.pages.menus import ActionsButton, MenuGroups
 from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow
 from nasclustergui.ui.widgets.card import Separator
@@ -70,7 +68,3 @@ class ActionBar(QWidget):
         """Drop the margins and the line below, because the bar becomes part of another row."""
         self._row.setContentsMargins(4, 0, 0, 0)
         self._separator.hide()
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

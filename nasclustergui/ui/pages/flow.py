@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from PySide6.QtCore import QObject, Signal
 from PySide6.QtWidgets import QDialog
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.ui.dialogs.submission import is_submitted
@@ -78,7 +77,3 @@ class Flow(QObject):
         if self.dialog is dialog:
             self.dialog = None
         dialog.deleteLater()
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from PySide6.QtGui import QGuiApplication
 from PySide6.QtWidgets import QMenu, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme import manager as theme
@@ -125,7 +124,3 @@ def _entry_for(button: Button) -> MenuEntry:
         disabled_reason="" if button.isEnabled() else button.toolTip() or text,
         destructive=_is_destructive(button),
     )
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

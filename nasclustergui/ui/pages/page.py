@@ -8,8 +8,6 @@ from typing import TYPE_CHECKING, Any
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QVBoxLayout, QWidget
 
-from nasclustergui import deprecated_names
-
 if TYPE_CHECKING:
     from PySide6.QtGui import QShowEvent
 
@@ -168,7 +166,3 @@ def badge_for(severities: Iterable[Severity]) -> tuple[int, str]:
 
     urgent = [severity for severity in severities if severity >= Severity.WARN]
     return len(urgent), max(urgent, default=Severity.OK).name.lower()
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

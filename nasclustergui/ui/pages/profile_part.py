@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.profile import Profile
 from nasclustergui.ui.widgets.parts import Field
 
@@ -42,7 +41,3 @@ class ProfileFormSection(QWidget):
 
     def apply_autofill_values(self, found: Any) -> None:
         """Fill in the result of `read_autofill_values`."""
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Protocol, TypedDict, Unpack
+from typing import Any, Protocol, TypedDict, Unpack
 
 from PySide6.QtCore import QObject, Qt, Signal, SignalInstance
 from PySide6.QtGui import QHideEvent, QShowEvent
 from PySide6.QtWidgets import QDialog, QMenu, QSplitter, QStackedWidget, QTabBar, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.clock import collect_response_timestamps, wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
@@ -303,7 +302,3 @@ def build_splitter(parts: Mapping[QWidget, int], *, horizontal: bool = False) ->
         splitter.setStretchFactor(index, stretch)
     splitter.setSizes([100 * stretch for stretch in parts.values()])
     return splitter
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from math import ceil
-from typing import TYPE_CHECKING
 
 from PySide6.QtGui import QResizeEvent
 from PySide6.QtWidgets import QGridLayout, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.card import Panel
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
@@ -94,7 +92,3 @@ class SummaryCardGrid(FormScrollArea):
             self._grid.setColumnStretch(index, 1 if index < column_count else 0)
         for index, card in enumerate(self._cards):
             self._grid.addWidget(card, *divmod(index, column_count))
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from PySide6.QtCore import Qt, Signal
 from PySide6.QtGui import QShowEvent
 from PySide6.QtWidgets import QTabBar, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.details_splitter import DetailsSplitter
@@ -305,7 +304,3 @@ def tab_bar(name: str, titles: Iterable[str]) -> QTabBar:
     for title in titles:
         bar.addTab(title)
     return bar
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QLayout, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.events import Severity
 from nasclustergui.core.profile import Profile
 from nasclustergui.ui.dialogs.form import FormDialog
@@ -54,7 +51,3 @@ def message_row(severity: Severity, title: str, text: str, style: str = "strong"
     """Build a row with a severity icon, a title and an optional explanation."""
     texts = (Label(title, style, wrap=True), *detail_widgets(text))
     return as_widget(row(col(state_icon(severity.name.lower()), FLEXIBLE_SPACE), stretched(col(*texts, gap=2)), gap=10))
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.actions import RowAction as RowAction
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_
@@ -167,7 +166,3 @@ class ActionTable(ActionSection):
     def open_own_page(self, row: Row) -> bool:
         """Open another page for a row that has one, and return whether it did."""
         return bool(self.default_action) and self.trigger_action(self.default_action)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

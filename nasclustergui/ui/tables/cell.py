@@ -8,9 +8,8 @@ from __future__ import annotations
 import re
 from enum import StrEnum
 from functools import lru_cache
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.theme.states import STATE_SORT_RANK
 
@@ -137,7 +136,3 @@ def accessible_row_text(row: Row, titles: tuple[str, ...]) -> str:
             description = f"{title} {text}" if cell.kind in NUMERIC_KINDS and title else text
             parts.append(_("{value}, stale").format(value=description) if cell.stale else description)
     return ", ".join(parts)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

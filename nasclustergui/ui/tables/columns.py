@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, NamedTuple, cast
+from typing import Any, NamedTuple, cast
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import DASH, NBSP, format_count, format_duration, format_percent, format_size, short_time
@@ -187,7 +186,3 @@ def build_text_rows[T](columns: Sequence[Column[T]], items: Sequence[T]) -> list
     """Return the header and one line per item, for `console.table.show_table`."""
     titles = tuple(column.title for column in columns)
     return [titles, *(tuple(column.text(item) for column in columns) for item in items)]
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

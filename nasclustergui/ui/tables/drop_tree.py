@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from PySide6.QtCore import QRectF, QTimer, Signal
 from PySide6.QtGui import QDragEnterEvent, QDragLeaveEvent, QDragMoveEvent, QDropEvent, QPainter, QPaintEvent
 
-from nasclustergui import deprecated_names
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.widgets.drag_and_drop import dragged_key, draw_drop_target
 
@@ -89,7 +88,3 @@ class DropTree(Tree):
             rect = self.visualRect(self.tree_model.find(self._hovered_keys[0]))
             painter.setRenderHint(QPainter.RenderHint.Antialiasing)
             draw_drop_target(painter, QRectF(2, rect.y(), self.viewport().width() - 4, rect.height()), *self.feedback)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

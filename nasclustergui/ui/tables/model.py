@@ -7,11 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from itertools import count, islice
-from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QAbstractItemModel, QModelIndex, QObject, QPersistentModelIndex, Qt, Signal
 
-from nasclustergui import deprecated_names
 from nasclustergui.ui.tables.cell import (
     EMPTY_CELL,
     Cell,
@@ -504,7 +502,3 @@ def _changed_columns(before: tuple[Cell, ...], after: tuple[Cell, ...]) -> tuple
         return 0, max(len(before), len(after), 1) - 1
     columns = [n for n, (a, b) in enumerate(zip(before, after, strict=True)) if a != b]
     return columns[0], columns[-1]
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

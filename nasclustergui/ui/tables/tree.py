@@ -5,7 +5,6 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
-from typing import TYPE_CHECKING
 
 from PySide6.QtCore import (
     QDeadlineTimer,
@@ -33,7 +32,6 @@ from PySide6.QtGui import (
 )
 from PySide6.QtWidgets import QAbstractItemView, QFrame, QMenu, QStyleOptionViewItem, QTreeView, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.status_feed import StatusFeed, connect_to_feed
 from nasclustergui.ui.tables.cell import NUMERIC_KINDS, Row, cell_text
@@ -531,7 +529,3 @@ def state_column_width(texts: Iterable[str], secondary_text: str = "") -> int:
     width += theme.text_width(secondary_text, "caption") + 8 if secondary_text else 0
     # The badge's padding and icon, and the cell's margins
     return round(width / theme.text_scale_factor()) + 14 + 17 + 20
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

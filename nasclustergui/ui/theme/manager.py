@@ -9,13 +9,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from PySide6.QtCore import QPointF, QRect, QRectF, Qt
 from PySide6.QtGui import QColor, QFont, QFontDatabase, QFontMetricsF, QIcon, QPainter, QPainterPath, QPalette, QPen
 from PySide6.QtWidgets import QApplication, QToolTip, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.resources import bundled_path
 from nasclustergui.ui.theme import tokens
 from nasclustergui.ui.theme.icons import draw_icon as draw_icon
@@ -301,7 +300,3 @@ def _palette() -> QPalette:
     for role in (_PaletteRole.Text, _PaletteRole.WindowText, _PaletteRole.ButtonText):
         palette.setColor(QPalette.ColorGroup.Disabled, role, role_color("disabled"))
     return palette
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -6,7 +6,7 @@ No style sheets are used.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from PySide6.QtCore import QRect, QSize, Qt
 from PySide6.QtGui import QIcon, QPainter, QPalette
@@ -21,7 +21,6 @@ from PySide6.QtWidgets import (
     QWidget,
 )
 
-from nasclustergui import deprecated_names
 from nasclustergui.ui.focus import install_focus_ring
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style_buttons, style_inputs, style_menus, style_sizes, style_views
@@ -228,7 +227,3 @@ def use_fusion(view: QWidget) -> None:
     style = QStyleFactory.create("Fusion")
     style.setParent(view)
     view.setStyle(style)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

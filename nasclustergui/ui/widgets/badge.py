@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from PySide6.QtCore import QRectF, Qt
 from PySide6.QtGui import QColor, QPainter, QPaintEvent
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import RADIUS, role_color
 
@@ -154,7 +151,3 @@ class Tag(QWidget):
             color_role=self._text_role,
             align=Qt.AlignmentFlag.AlignCenter,
         )
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

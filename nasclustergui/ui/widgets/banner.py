@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from PySide6.QtCore import Qt, Signal
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import join_sentences
 from nasclustergui.ui.accessibility import announce_to_screen_reader
@@ -105,7 +103,3 @@ class ProblemBanner(Banner):
 
 def _fill_role(state: str) -> str:
     return "inset" if state == "info" else theme.tint_role(state)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

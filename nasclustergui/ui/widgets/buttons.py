@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QEvent, QSize
 from PySide6.QtGui import QIcon, QResizeEvent
 from PySide6.QtWidgets import QMenu, QPushButton, QSizePolicy, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.style_buttons import BUTTON_COLORS
@@ -228,7 +226,3 @@ class OverflowButtonRow(QWidget):
 
 def _overflow_rank(item: Button, position: int) -> tuple[int, int]:
     return item.kind == "primary", -position
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from PySide6.QtCore import QRectF
 from PySide6.QtGui import QPainter, QPaintEvent
 from PySide6.QtWidgets import QFrame, QLayout, QSizePolicy, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import RADIUS, role_color
 from nasclustergui.ui.theme.shapes import draw_box
@@ -132,7 +129,3 @@ class Meter(QWidget):
 
     def paintEvent(self, _event: QPaintEvent) -> None:
         draw_meter(QPainter(self), QRectF(0, 2, self.width(), theme.px(self._thickness)), *self._shown)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

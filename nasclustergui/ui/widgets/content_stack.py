@@ -5,12 +5,11 @@ fails.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QStackedWidget, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import short_time
 from nasclustergui.ui.dialogs.errors import ErrorDialog, describe_error, show_error
@@ -154,7 +153,3 @@ class ContentStack(QWidget):
 
     def _on_details(self) -> ErrorDialog | None:
         return show_error(self.window(), self.error) if self.error is not None else None
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import TYPE_CHECKING
 
 from PySide6.QtCore import Qt
 from PySide6.QtWidgets import QFrame, QListWidget, QListWidgetItem, QMenu
 
-from nasclustergui import deprecated_names
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.drag_and_drop import drag_data, start_drag
 
@@ -62,7 +60,3 @@ class DragStripMenu(QMenu):
             state, text = self._check(action.text())
             action.setEnabled(state == "info")
             action.setToolTip(text)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from PySide6.QtCore import Qt, Signal
 from PySide6.QtGui import QFocusEvent, QKeyEvent
 from PySide6.QtWidgets import QComboBox, QHBoxLayout, QLineEdit, QPlainTextEdit, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.ui.accessibility import announce_to_screen_reader
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.badge import Icon
@@ -155,7 +154,3 @@ class SearchField(QLineEdit):
             self.down_pressed.emit()
         else:
             super().keyPressEvent(event)
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

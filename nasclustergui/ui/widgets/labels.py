@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from PySide6.QtCore import QSize, Qt
 from PySide6.QtGui import QPainter, QPaintEvent, QResizeEvent
 from PySide6.QtWidgets import QLabel, QSizePolicy, QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.ui.theme import manager as theme
 
 ALIGN_LEFT = Qt.AlignmentFlag.AlignLeft | Qt.AlignmentFlag.AlignVCenter
@@ -196,7 +193,3 @@ class ElidedLabel(QWidget):
         painter.drawText(
             self.rect(), _ALIGN_VCENTER, painter.fontMetrics().elidedText(self._text, self._elide_mode, self.width())
         )
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

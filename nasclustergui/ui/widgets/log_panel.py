@@ -7,13 +7,12 @@ import time
 from collections import deque
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from PySide6.QtCore import Signal
 from PySide6.QtGui import QGuiApplication
 from PySide6.QtWidgets import QFileDialog
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.clock import is_playback
 from nasclustergui.core.errors import NasError, NotRecorded, Unreachable
 from nasclustergui.core.i18n import _, ngettext
@@ -191,7 +190,3 @@ class LogFollowPanel(Panel):
         if name:
             write = lambda _handle, _job: self._write_file(Path(name), text)  # noqa: E731
             self._reader.read(self, write, on_done=_ignore_result, on_failed=lambda error: show_error(self, error))
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

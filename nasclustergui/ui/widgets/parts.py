@@ -6,7 +6,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from nasclustergui import deprecated_names
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.tables.tree import Tree, state_column_width
 from nasclustergui.ui.widgets.badge import Badge, Icon, Tag, badge_width, draw_badge, state_icon
@@ -19,6 +18,3 @@ from nasclustergui.ui.widgets.fields import Field, SearchField, TextArea, combo,
 from nasclustergui.ui.widgets.labels import ElidedLabel, Label, label
 from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, as_widget, clear_layout, col, fixed_space, row, stretched
 from nasclustergui.ui.widgets.placeholders import EmptyPlaceholder, ErrorPlaceholder, LoadingPlaceholder
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)

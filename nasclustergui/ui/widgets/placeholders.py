@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QRectF, Qt, Signal
 from PySide6.QtGui import QPainter, QPaintEvent
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui import deprecated_names
 from nasclustergui.core.errors import NotRecorded
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.dialogs.errors import ErrorDetails, describe_error
@@ -177,7 +175,3 @@ class LoadingPlaceholder(QWidget):
         self._waiting_text = text
         self._waiting_label.set_text(text)
         self._waiting_label.setVisible(bool(text) and not self._waiting_timer.isActive() and not self._body.isHidden())
-
-
-if not TYPE_CHECKING:
-    __getattr__ = deprecated_names(__name__)
