@@ -3,8 +3,6 @@
 All other imports happen inside `main`, where Ctrl-C no longer causes a traceback.
 """
 
-from __future__ import annotations
-
 import atexit
 import gc
 import os

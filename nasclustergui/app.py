@@ -1,7 +1,5 @@
 """Start the Qt application: show the window first, then do the slow work."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

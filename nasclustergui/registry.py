@@ -3,8 +3,6 @@
 Subsystems are imported lazily, so that the window appears first and a command loads only what it uses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from enum import StrEnum
 from functools import cache

@@ -4,8 +4,6 @@ python packaging/manifest.py key PRIVATE_KEY            create a key pair and pr
 python packaging/manifest.py sign PRIVATE_KEY 1.2.0 https://example.org/1.2.0 --en "…" --de "…" > manifest.json
 """
 
-from __future__ import annotations
-
 import argparse
 import base64
 import json

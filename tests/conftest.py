@@ -1,7 +1,5 @@
 """Setup shared by all tests: no display, no access to the user's files, and English texts."""
 
-from __future__ import annotations
-
 import gc
 import os
 import signal

@@ -1,7 +1,5 @@
 """The argument parser for the window's options and all commands."""
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Container, Mapping, Sequence
 from importlib import import_module

@@ -1,7 +1,5 @@
 """`status --check` for Nagios, Icinga and cron: no output while healthy, else one line and a plugin exit status."""
 
-from __future__ import annotations
-
 import time
 from argparse import Namespace
 from enum import IntEnum

@@ -1,7 +1,5 @@
 """Tab completion. The shell's script runs the application, with the line in its environment, to get the candidates."""
 
-from __future__ import annotations
-
 import glob
 import os
 import re

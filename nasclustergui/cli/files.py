@@ -1,7 +1,5 @@
 """Commands that only use files on this workstation: `audit verify|list` and `profile …`."""
 
-from __future__ import annotations
-
 import os
 from argparse import Namespace
 from pathlib import Path

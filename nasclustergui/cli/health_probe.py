@@ -3,8 +3,6 @@
 The window runs this as a child process for its list of clusters; see `local.health_check`.
 """
 
-from __future__ import annotations
-
 from argparse import Namespace
 from contextlib import closing
 from dataclasses import asdict

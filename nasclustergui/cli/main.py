@@ -1,7 +1,5 @@
 """Run one command and turn every error into a message and an exit status."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable
 from importlib import import_module

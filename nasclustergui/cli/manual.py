@@ -1,7 +1,5 @@
 """The `help` command: lists the manual's topics, or prints one."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from itertools import groupby
 

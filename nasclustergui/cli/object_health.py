@@ -1,7 +1,5 @@
 """Assess the objects that a command lists, by the same rules as the window."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.cluster.object_status import derive_object_statuses

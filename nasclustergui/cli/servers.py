@@ -1,7 +1,5 @@
 """Handlers of the commands that add an existing Prometheus or Loki to the profile, test it and remove it."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 They run in loops and over slow links, so connections are started first and the remaining modules are loaded meanwhile.
 """
 
-from __future__ import annotations
-
 import sys
 from argparse import Namespace
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The commands `profile route`, which works like `ssh -G`, and `profile trust`, which accepts host keys."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

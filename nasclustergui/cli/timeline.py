@@ -1,7 +1,5 @@
 """The `timeline` command: the events of the Timeline page, oldest first."""
 
-from __future__ import annotations
-
 import math
 from argparse import Namespace
 from functools import partial

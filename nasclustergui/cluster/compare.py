@@ -1,7 +1,5 @@
 """Compare the state of a cluster at two points in time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

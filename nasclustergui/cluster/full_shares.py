@@ -1,7 +1,5 @@
 """Describe the reached quotas of shares and home folders in the terms of their users."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Drained nodes that get clients again, because a service has forgotten the drain. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

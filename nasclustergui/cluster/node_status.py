@@ -1,7 +1,5 @@
 """The status shown for each node: what an administrator must know before working on it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Derive the status of every object from all problems and probes. See docs/design/object-status.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from nasclustergui.cluster.probes.health import reported_failures

@@ -1,7 +1,5 @@
 """Collect the cluster's objects from its nodes and subsystems."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.cluster.disks.objects import NodeStorage

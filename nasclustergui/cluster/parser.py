@@ -5,8 +5,6 @@ A handler is called with (session, options). For a command that works without a 
 `parser.set_defaults(needs_cluster=False)`; its handler gets only the options.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Load balancers whose ports another subsystem takes in the packet filter."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.events import Problem

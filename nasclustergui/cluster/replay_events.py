@@ -1,7 +1,5 @@
 """Rebuild a recording's events from its states, if it has none or they are in another language."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.cluster.compare import events_between

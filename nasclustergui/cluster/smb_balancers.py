@@ -1,7 +1,5 @@
 """Load balancers that spread SMB clients over Samba servers without CTDB."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """Build the topology from the nodes and the subsystems' rows, as it is or after a simulated failure."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace

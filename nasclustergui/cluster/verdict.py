@@ -3,8 +3,6 @@
 The "headline" is the most urgent problem, which gives the overall status its title.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Translates argparse's built-in messages with the application's catalog."""
 
-from __future__ import annotations
-
 import argparse
 
 from nasclustergui.core.i18n import N_, _, ngettext

@@ -1,7 +1,5 @@
 """Helpers with which subsystems add their commands to the command line."""
 
-from __future__ import annotations
-
 import argparse
 import math
 from collections.abc import Callable, Mapping, Sequence

@@ -5,8 +5,6 @@ to do, and NameTaken if the name belongs to something else. Without `--ensure` b
 first is a success without changes, and the second has its own exit status.
 """
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Iterable
 from typing import Any

@@ -1,7 +1,5 @@
 """Maps errors to the codes and exit statuses that scripts see. The manual's command-line reference lists them."""
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 from nasclustergui.core import errors

@@ -1,7 +1,5 @@
 """Decide on the command line whether to accept an unknown or changed SSH host key."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from nasclustergui.console.terminal import ask_yes_no, is_interactive, print_stderr

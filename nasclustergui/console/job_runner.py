@@ -1,7 +1,5 @@
 """Runs a job in a worker thread and turns Ctrl-C into a cancellation, so that the step is still rolled back."""
 
-from __future__ import annotations
-
 import signal
 import sys
 import threading

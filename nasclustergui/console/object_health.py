@@ -1,7 +1,5 @@
 """Show the one status of each object in the tables and the JSON data of commands."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

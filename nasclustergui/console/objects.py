@@ -1,7 +1,5 @@
 """Lets one handler serve both `list` and `show NAME`, so that both describe an object in the same way."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any

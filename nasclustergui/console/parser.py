@@ -1,7 +1,5 @@
 """An argument parser that accepts options and positional arguments in any order."""
 
-from __future__ import annotations
-
 import argparse
 import re
 import sys

@@ -4,8 +4,6 @@ cmd and Windows PowerShell do not expand "~", and no shell does in `--file=~/nam
 argument that looks like a Unix path into a Windows path, even a key or a path on a node.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import sys

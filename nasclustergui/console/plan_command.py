@@ -1,7 +1,5 @@
 """Shows, confirms and runs a plan on the command line, with the same executor as the window."""
 
-from __future__ import annotations
-
 import shlex
 from argparse import Namespace
 from collections.abc import Callable, Iterator, Sequence

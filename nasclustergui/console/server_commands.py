@@ -1,7 +1,5 @@
 """The commands `connect`, `test-connection` and `disconnect` for an existing Prometheus or Loki."""
 
-from __future__ import annotations
-
 from nasclustergui.console.commands import CommandGroup
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import ServerKind

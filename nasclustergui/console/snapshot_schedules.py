@@ -1,7 +1,5 @@
 """The arguments of the commands that schedule snapshots."""
 
-from __future__ import annotations
-
 import re
 from argparse import ArgumentParser, Namespace
 

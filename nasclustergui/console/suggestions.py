@@ -1,7 +1,5 @@
 """Finds the command or option that was probably meant. Loaded only after a usage error."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from difflib import get_close_matches
 from typing import Any

@@ -1,7 +1,5 @@
 """Prints tables on the command line."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Sequence
 from typing import Any

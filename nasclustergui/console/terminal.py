@@ -1,7 +1,5 @@
 """Terminal input and output, including the handling of closed pipes and full disks."""
 
-from __future__ import annotations
-
 import errno
 import getpass
 import json

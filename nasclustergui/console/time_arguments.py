@@ -1,7 +1,5 @@
 """Parse the values of --since and --until."""
 
-from __future__ import annotations
-
 import re
 import time
 

@@ -1,7 +1,5 @@
 """Declare an action once, without Qt. Its button, menu entries, search item and disabled state follow from that."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass

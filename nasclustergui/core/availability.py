@@ -1,7 +1,5 @@
 """When each endpoint was probed and when it was down, and the availability that follows. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 

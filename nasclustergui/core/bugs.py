@@ -1,7 +1,5 @@
 """Reporting of bugs, meaning any exception other than NasError and Cancelled. Reports never contain secrets."""
 
-from __future__ import annotations
-
 import sys
 import threading
 import traceback

@@ -1,7 +1,5 @@
 """Typed statements about the cluster, which serve as the preconditions and postconditions of steps."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace

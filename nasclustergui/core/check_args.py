@@ -5,8 +5,6 @@ tuple are separated by spaces. For any other form, annotate the field: `Annotate
 A `Mapping[str, str]` holds all arguments that belong to no other field.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, fields

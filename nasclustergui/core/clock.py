@@ -1,7 +1,5 @@
 """The clock for displayed data: the system clock, or the recording's clock during playback."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """The overall status of a cluster at one point in time, as the list of clusters shows it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.events import Severity

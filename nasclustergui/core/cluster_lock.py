@@ -1,7 +1,5 @@
 """The state of the cluster lock: who holds it, or why it is unavailable."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

@@ -1,7 +1,5 @@
 """Convert typed values to plain JSON data and back, using the stored names of their fields."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from enum import Enum
 from functools import cache

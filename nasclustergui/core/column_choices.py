@@ -1,7 +1,5 @@
 """What the user has changed about the columns of a table."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 

@@ -1,7 +1,5 @@
 """Commands to run on a node and their results, as plain data."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """What a step declares when it restarts or stops a daemon. See docs/design/plans.md."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

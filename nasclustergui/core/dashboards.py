@@ -1,7 +1,5 @@
 """What a subsystem contributes to Prometheus and Grafana: scrape targets and dashboards."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Walk everything that something needs, directly or indirectly, and report each fault with the chain that led to it."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass

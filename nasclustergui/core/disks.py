@@ -1,7 +1,5 @@
 """File systems and unformatted disks that could hold a brick."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Configuration drift: differences between the desired state, the file on a node and the running service."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable
 from typing import NamedTuple

@@ -4,8 +4,6 @@
 exit status, stderr). Exceptions from libraries are translated once, in the I/O layer, with `raise … from`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Self
 

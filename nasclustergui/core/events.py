@@ -1,7 +1,5 @@
 """Events for the timeline, and problems for the overall status."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import IntEnum, StrEnum

@@ -1,7 +1,5 @@
 """Forecasts when a disk or volume will be full from its past growth."""
 
-from __future__ import annotations
-
 import math
 from typing import NamedTuple
 

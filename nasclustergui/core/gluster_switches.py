@@ -1,7 +1,5 @@
 """The spellings of on and off in GlusterFS's options, which are stored as they were typed."""
 
-from __future__ import annotations
-
 TRUE_VALUES = ("on", "enable", "true", "yes", "1")
 FALSE_VALUES = ("off", "disable", "false", "no", "0")
 

@@ -1,7 +1,5 @@
 """The recent history of metrics that are polled for many objects at once."""
 
-from __future__ import annotations
-
 import math
 from collections import deque
 from collections.abc import Callable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Paths on this workstation that start with "~" for the home directory."""
 
-from __future__ import annotations
-
 import os
 
 

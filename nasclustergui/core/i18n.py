@@ -1,7 +1,5 @@
 """Translations. `_()` marks and translates every text that users read; see docs/translations.md."""
 
-from __future__ import annotations
-
 import gettext
 import os
 import re

@@ -1,7 +1,5 @@
 """Types for failure simulation: the scenario, and its effects on each service."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The names in a volume that are not the users' files. The list is that of the nodes, in `nascluster_node/names.py`."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.node_library import load_library_module

@@ -1,7 +1,5 @@
 """Tell IP addresses from host names, and combine either with a port."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from ipaddress import ip_address

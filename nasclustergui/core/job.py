@@ -1,7 +1,5 @@
 """The handle through which a running operation reports progress and is cancelled."""
 
-from __future__ import annotations
-
 import itertools
 import threading
 import time

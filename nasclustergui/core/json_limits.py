@@ -1,7 +1,5 @@
 """Check the nesting and the number of values of a JSON document before it is parsed."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_count
 

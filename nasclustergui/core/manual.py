@@ -1,7 +1,5 @@
 """The bundled user manual: its pages, their headings, and a full-text search."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator

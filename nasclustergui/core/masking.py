@@ -4,8 +4,6 @@ Named values are classified by their name: "db_password" is a secret, "password_
 untrusted, so every function must run in linear time: a pattern either consumes what it scans or has a bounded repeat.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import lru_cache

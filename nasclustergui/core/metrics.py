@@ -1,7 +1,5 @@
 """Samples of a node's CPU, memory, disk and network usage."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

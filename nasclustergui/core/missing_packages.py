@@ -1,7 +1,5 @@
 """Packages that nodes lack, and how the window and the command line offer to install them."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable
 from dataclasses import dataclass

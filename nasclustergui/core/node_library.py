@@ -1,7 +1,5 @@
 """Give a node program the modules of `nascluster_node` that it imports. See docs/design/node-programs.md."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from functools import cache

@@ -1,7 +1,5 @@
 """The one status of each object, which every view shows. See docs/design/object-status.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple

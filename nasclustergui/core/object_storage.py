@@ -1,7 +1,5 @@
 """What other subsystems know of an S3 service in the cluster: its buckets, and the resource paths of its plans."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from urllib.parse import quote
 

@@ -3,8 +3,6 @@
 An object is named by a resource path, so one subsystem can refer to another's object without importing it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 from urllib.parse import quote, unquote

@@ -1,7 +1,5 @@
 """Read when an OpenPGP key of version 4 expires (RFC 4880). Nodes need not have gpg. No signature is verified."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from collections.abc import Iterator

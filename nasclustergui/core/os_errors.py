@@ -1,7 +1,5 @@
 """Operating system error messages in the application's language rather than the system's."""
 
-from __future__ import annotations
-
 import errno
 
 from nasclustergui.core.i18n import N_, _

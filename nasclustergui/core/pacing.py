@@ -1,7 +1,5 @@
 """Keep a long computation in a worker thread from slowing down the window."""
 
-from __future__ import annotations
-
 import time
 
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """A package file that the administrator supplies instead of a repository."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import NamedTuple

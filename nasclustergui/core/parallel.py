@@ -1,7 +1,5 @@
 """Runs tasks concurrently in daemon threads. Cancellation applies to all of them and does not wait."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """How long a plan waits for an obstacle, depending on whether it can resolve itself. See docs/design/plans.md."""
 
-from __future__ import annotations
-
 import time
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Plans: changes as data that can be shown, run, stored, printed and resumed."""
 
-from __future__ import annotations
-
 import shlex
 import time
 from collections.abc import Callable, Iterable, Mapping

@@ -1,7 +1,5 @@
 """Compares a confirmed plan with the same plan rebuilt from fresh state."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Converts plans to and from JSON, so that they can be stored, shown again and resumed after a crash."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import math

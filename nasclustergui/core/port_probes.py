@@ -1,7 +1,5 @@
 """Which TCP ports of unknown services are probed, and how."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any

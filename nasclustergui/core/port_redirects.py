@@ -1,7 +1,5 @@
 """Ports that a service takes in a node's packet filter. Another program can still bind them, but gets no clients."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

@@ -1,7 +1,5 @@
 """Ports to open, and for whom."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 from ipaddress import IPv4Network, IPv6Network, ip_network

@@ -1,7 +1,5 @@
 """Postconditions: what must be observed after a step before the step counts as done."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 

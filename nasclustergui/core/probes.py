@@ -1,7 +1,5 @@
 """Endpoints, the probes that check them as a client would, and the results. See docs/design/probes.md."""
 
-from __future__ import annotations
-
 import json
 import zlib
 from collections.abc import Iterable, Mapping

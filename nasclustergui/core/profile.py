@@ -1,7 +1,5 @@
 """Cluster profiles: how to connect to a cluster and how to label it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from enum import StrEnum

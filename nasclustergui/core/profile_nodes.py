@@ -1,7 +1,5 @@
 """The edits of a profile that add a node, or put one in the place of another. Each can be repeated."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

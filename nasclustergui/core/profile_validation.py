@@ -1,7 +1,5 @@
 """Validates cluster profiles for the profile file, the dialog and the command line."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import unicodedata

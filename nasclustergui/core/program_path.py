@@ -1,7 +1,5 @@
 """Find the programs that no distribution packages, and that may therefore be outside sudo's secure_path."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Login prompts and their answers, shared by the dialog and the terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from enum import StrEnum

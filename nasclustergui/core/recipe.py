@@ -3,8 +3,6 @@
 A plan's recipe is the planning function together with the arguments that it was called with.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Hashable, Mapping
 from contextvars import ContextVar

@@ -3,8 +3,6 @@
 Plans with overlapping paths run one after another.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 

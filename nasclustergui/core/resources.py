@@ -1,7 +1,5 @@
 """Locates the bundled icons, fonts, translations and node scripts."""
 
-from __future__ import annotations
-
 from functools import cache
 from itertools import dropwhile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Exports a plan as a POSIX shell script that runs the same commands with `ssh`."""
 
-from __future__ import annotations
-
 import shlex
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping

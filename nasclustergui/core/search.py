@@ -1,7 +1,5 @@
 """What the search (Ctrl+K) can find."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from enum import IntEnum
 from typing import NamedTuple

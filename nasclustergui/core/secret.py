@@ -1,7 +1,5 @@
 """Passwords and passphrases that were typed or read from the keyring."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from weakref import WeakValueDictionary

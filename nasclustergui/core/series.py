@@ -1,7 +1,5 @@
 """Time series in ring buffers, and a store for them."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 

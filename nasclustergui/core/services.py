@@ -1,7 +1,5 @@
 """Services to register for discovery, in Consul or in etcd."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from enum import StrEnum

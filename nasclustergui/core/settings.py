@@ -1,7 +1,5 @@
 """The application's settings and launch options."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, fields, replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What quotas and share size limits both say about GlusterFS volumes with sharding."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 
 

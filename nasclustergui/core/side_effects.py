@@ -1,7 +1,5 @@
 """What has become worse in the cluster while a plan ran."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """When snapshots are taken, on either kind of volume."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

@@ -1,7 +1,5 @@
 """Reuses what was derived from a subsystem's state for as long as new readings only confirm that state."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import wraps
 from typing import Any

@@ -1,7 +1,5 @@
 """The key-value stores that can hold a cluster's own keys, and how they differ."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from enum import StrEnum
 

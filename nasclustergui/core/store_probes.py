@@ -5,8 +5,6 @@ so no listing, history or watch shows it, and there is nothing to clean up. It s
 next snapshot, which is why it is small.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from enum import StrEnum

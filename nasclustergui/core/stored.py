@@ -1,7 +1,5 @@
 """Stable names for the fields of types that are written to recordings, to etcd and to JSON output."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import cache
 

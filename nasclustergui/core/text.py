@@ -1,7 +1,5 @@
 """Makes external text safe and short enough to display."""
 
-from __future__ import annotations
-
 import re
 
 # An inline script as quoted by shlex, with its $0 argument.

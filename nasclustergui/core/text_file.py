@@ -1,7 +1,5 @@
 """Edits single lines of a configuration file while preserving every other byte."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Threading primitives for blocking calls that wake up as soon as their job is cancelled."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections import deque

@@ -1,7 +1,5 @@
 """Parses a point in time within a range, such as "03:12", "12 Mar 03:12" or "2026-03-12 03:12:40"."""
 
-from __future__ import annotations
-
 import math
 import re
 import time

@@ -1,7 +1,5 @@
 """The cluster as a grid: nodes are columns, and each thing that spans nodes is a row."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Arrange a topology in columns and rows. In a large cluster, what is healthy is collapsed into summaries."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum, auto

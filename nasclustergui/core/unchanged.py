@@ -1,7 +1,5 @@
 """Helpers that keep a poll from repeating work on data that has not changed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 

@@ -6,8 +6,6 @@ Two entries in a step's `args` affect its undo:
 - "undo_check": the precondition that the driver checks before the undo, with "old" and "new" swapped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

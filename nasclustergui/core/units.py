@@ -1,7 +1,5 @@
 """Formats numbers, sizes, times and durations. Units are preceded by a no-break space."""
 
-from __future__ import annotations
-
 import math
 import time
 from datetime import UTC, datetime, timedelta

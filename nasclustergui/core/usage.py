@@ -1,7 +1,5 @@
 """The result of a usage scan, and what it says about one folder."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field

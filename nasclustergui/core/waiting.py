@@ -1,7 +1,5 @@
 """Polls until something has happened."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable

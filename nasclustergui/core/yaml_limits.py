@@ -1,7 +1,5 @@
 """Checks how large a YAML document becomes with its aliases and merge keys, without expanding them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

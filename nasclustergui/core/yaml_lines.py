@@ -1,7 +1,5 @@
 """Parses user-written YAML and keeps the line number of every value."""
 
-from __future__ import annotations
-
 import re
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Finds the checks that a step names, and tests them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cached_property
 from importlib import import_module

@@ -1,7 +1,5 @@
 """The interfaces through which the executor runs a subsystem's steps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 from typing import Protocol, runtime_checkable

@@ -1,7 +1,5 @@
 """Runs plans, which is the only way to change a cluster. Its guarantees are described in docs/design/plans.md."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Mapping
 from contextlib import ExitStack, nullcontext, suppress

@@ -1,7 +1,5 @@
 """Interfaces for the cluster lock, which keeps two administrators from making changes at the same time."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

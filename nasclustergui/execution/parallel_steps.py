@@ -1,7 +1,5 @@
 """Runs a group of steps in parallel across nodes, and in order on each node."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Mapping
 from functools import partial

@@ -1,7 +1,5 @@
 """Runs one plan step by step, including rollback, and records its outcomes, audit entries and output."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Checks a step's postconditions until they hold or time out."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """The actions of the tabs that etcd and Consul share. The views have a handler for each."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

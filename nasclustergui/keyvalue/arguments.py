@@ -1,7 +1,5 @@
 """The arguments that the key commands of etcd and Consul share. Imported at every start of the CLI."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser
 
 from nasclustergui.core.i18n import _

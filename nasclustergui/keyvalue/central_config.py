@@ -1,7 +1,5 @@
 """The keys below /cluster/config/, which state how all nodes should be configured."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """What the commands on keys need, whichever store they work on."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable
 from dataclasses import dataclass

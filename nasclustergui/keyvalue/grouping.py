@@ -1,7 +1,5 @@
 """Groups keys by the first part of their name below a prefix."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.remote.keyvalue.types import KeyValue, printable

@@ -1,7 +1,5 @@
 """Keeps a command such as `etcd lock` or `consul lock` running for as long as it holds its key."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress

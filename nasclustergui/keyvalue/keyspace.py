@@ -1,7 +1,5 @@
 """What the key browser, the change feed, import and export need from a store."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple, Protocol
 

@@ -1,7 +1,5 @@
 """Names the store that a view, a command or a plan works on."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """The base class of the tabs that work on a store's keys, and their background reader."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """The key that is left in a store when the cluster switches to the other one."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import PlanOutdated, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """Runs and verifies the steps that `remote.keyvalue.steps` builds."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import PlanOutdated
 from nasclustergui.core.i18n import _, summarize_names

@@ -1,7 +1,5 @@
 """Waits for the work of a plan step to show in a store, and finds out why it does not."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.command import Command

@@ -9,8 +9,6 @@ A line left incomplete by a crash stays in place. The next entry is then precede
 holds the SHA-256 of the incomplete data.
 """
 
-from __future__ import annotations
-
 import contextlib
 import getpass
 import hashlib

@@ -1,7 +1,5 @@
 """Reads the audit log: verifies it, and lists its latest entries and the recorded changes."""
 
-from __future__ import annotations
-
 import hashlib
 import time
 from collections import deque

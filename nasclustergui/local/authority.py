@@ -4,8 +4,6 @@ The CA's key is always encrypted. The profile uses a copy of the CA certificate,
 offline while nothing needs to be issued.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Stores the endpoints' histories of one cluster in a file that all windows share."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A private, size-limited log of the application's own bugs, for use in bug reports."""
 
-from __future__ import annotations
-
 import contextlib
 import threading
 from collections import Counter

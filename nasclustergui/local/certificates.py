@@ -3,8 +3,6 @@
 All functions work on PEM data and never contact a node. The CA's key does not leave this workstation.
 """
 
-from __future__ import annotations
-
 import datetime
 import ipaddress
 import re

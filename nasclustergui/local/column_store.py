@@ -1,7 +1,5 @@
 """Stores the user's choices of table columns in a JSON file. Whatever is damaged in it is ignored."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict
 from pathlib import Path

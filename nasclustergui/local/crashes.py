@@ -1,7 +1,5 @@
 """Captures fatal signals, which raise no exception, with faulthandler and reports them at the next start."""
 
-from __future__ import annotations
-
 import contextlib
 import faulthandler
 import os

@@ -1,7 +1,5 @@
 """The source of login secrets, and an in-memory cache for them."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 

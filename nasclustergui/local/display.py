@@ -1,7 +1,5 @@
 """Explains why the window cannot open and what to do about it, where Qt itself would abort with a core dump."""
 
-from __future__ import annotations
-
 import os
 import re
 import sys

@@ -1,7 +1,5 @@
 """Local file access: size-limited reads, atomic writes and locks between processes."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import stat

@@ -4,8 +4,6 @@ The check runs in a process of its own (`cli.health_probe`). It therefore shares
 clock with the window, does not slow it down, and can always be stopped.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

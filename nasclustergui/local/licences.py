@@ -1,7 +1,5 @@
 """The installed components of the application and their licences."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Files such as snapshots, which appear only once they are complete and never replace another."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Starts another instance of the application as a separate process."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The locations of the application's files on this workstation."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import TYPE_CHECKING

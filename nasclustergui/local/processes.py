@@ -1,7 +1,5 @@
 """Runs processes on this workstation, either attached to the terminal or with captured output."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """Edits a profile file while preserving its comments and order."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Converts cluster profiles to and from TOML."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import MISSING, fields
 from typing import Any

@@ -1,7 +1,5 @@
 """The cluster profiles on this workstation, stored as one TOML file each."""
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import dataclass

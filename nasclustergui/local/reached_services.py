@@ -1,7 +1,5 @@
 """Remembers which vantage points have reached which services, to tell an outage from a closed network."""
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Collection, Iterable

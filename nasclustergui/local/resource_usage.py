@@ -1,7 +1,5 @@
 """The application's own memory and CPU usage."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass
 

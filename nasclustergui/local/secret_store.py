@@ -3,8 +3,6 @@
 The keyring may open its own dialog and block, so never call this module from the GUI thread.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from typing import TYPE_CHECKING

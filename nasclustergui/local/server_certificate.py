@@ -1,7 +1,5 @@
 """Load and validate a server certificate that the user supplies as PEM files."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

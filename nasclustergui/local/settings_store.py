@@ -1,7 +1,5 @@
 """Stores the user's settings in a TOML file. A damaged file never prevents startup."""
 
-from __future__ import annotations
-
 import shutil
 from dataclasses import fields, replace
 from pathlib import Path

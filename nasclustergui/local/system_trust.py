@@ -1,7 +1,5 @@
 """The certificate authorities that the operating system trusts."""
 
-from __future__ import annotations
-
 import re
 import ssl
 import subprocess

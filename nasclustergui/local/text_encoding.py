@@ -1,7 +1,5 @@
 """Converts the text that editors, shells and programs write on Windows."""
 
-from __future__ import annotations
-
 import codecs
 import re
 import sys

@@ -4,8 +4,6 @@ Each window writes files of its own, so several windows on one cluster need no l
 replaced atomically while the segment grows.
 """
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from pathlib import Path

@@ -4,8 +4,6 @@
 that table's trailer here, and have to be moved so that they stay with the section they describe.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, MutableMapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Reads TOML files with `tomllib`, giving readable error messages, and writes them with `tomlkit`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from pathlib import Path

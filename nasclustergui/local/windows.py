@@ -3,8 +3,6 @@
 The module is empty on other systems.
 """
 
-from __future__ import annotations
-
 import sys
 
 if sys.platform == "win32":

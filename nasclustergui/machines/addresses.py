@@ -1,7 +1,5 @@
 """Tell a node's permanent IP addresses from those that it holds temporarily."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from ipaddress import IPv4Interface

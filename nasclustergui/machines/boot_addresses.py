@@ -1,7 +1,5 @@
 """Find out whether a node will have an address again after a reboot."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Find the units that a boot starts. An enabled unit is not among them if its target is disabled."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text

@@ -3,8 +3,6 @@
 A bad certificate doesn't affect open connections, but the next handshake fails.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

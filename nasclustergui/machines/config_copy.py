@@ -1,7 +1,5 @@
 """Copy a service's configuration files from one node to another, through this workstation's memory."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from base64 import b64decode, b64encode

@@ -1,7 +1,5 @@
 """Test TCP connections between nodes. A Raft leader knows only those that it has opened itself."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

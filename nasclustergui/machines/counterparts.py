@@ -1,7 +1,5 @@
 """Match the addresses and interfaces of two nodes, to adapt a configuration that is copied between them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from ipaddress import IPv4Interface, IPv6Interface
 

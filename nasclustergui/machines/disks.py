@@ -1,7 +1,5 @@
 """List the file systems and block devices of a node as candidates for bricks."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 

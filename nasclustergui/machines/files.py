@@ -1,7 +1,5 @@
 """Steps that write files on a node, and postconditions about files."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import shlex

@@ -1,7 +1,5 @@
 """Put a saved line back into /etc/fstab."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step

@@ -1,7 +1,5 @@
 """Install and remove the packages of Grafana Labs (loki, alloy, grafana), which Debian does not have."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from nasclustergui.core.clock import wall_time

@@ -1,7 +1,5 @@
 """Derive problems and events from the state of the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from nasclustergui.core.disks import find_mount_point

@@ -1,7 +1,5 @@
 """Read past events from a node's journal: boots, and starts and stops of glusterd, etcd and the heartbeat."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Keep LVM from reading the RBD devices of failover volumes, on which it would hang while Ceph serves no reads."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from enum import StrEnum
 

@@ -1,7 +1,5 @@
 """Read the state of the nodes: connections and metrics from cached samples, disks on request."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Mapping
 from dataclasses import replace

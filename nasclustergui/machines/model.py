@@ -1,7 +1,5 @@
 """Immutable snapshot of the state of a cluster's nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Keep needrestart from restarting the cluster's services, as it does after unattended upgrades since Ubuntu 24.04."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step

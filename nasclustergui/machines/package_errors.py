@@ -1,7 +1,5 @@
 """Name the cause of a failed package installation. The patterns for dnf are not tested against its real output."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 Packages have their Debian names. apt is tested against real nodes; dnf is not tested.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Postconditions about the services on a node."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.postcondition import Postcondition, command_succeeds

@@ -1,7 +1,5 @@
 """Give a machine a program that another node has."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, LocalFile
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Refuses a plan before its first step if a later one would find that a node's Python is too old."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Find and replace a node's address or name in configuration files. Their contents never leave the node."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Helpers for running shell scripts on a node and parsing their output."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

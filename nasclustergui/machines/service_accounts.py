@@ -1,7 +1,5 @@
 """The account of a service whose package creates none."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step

@@ -1,7 +1,5 @@
 """The packages, units and ports of the services that the application can install. Ports are declared only here."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Check a service's own start: its conditions, programs, libraries, user, files and configuration."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

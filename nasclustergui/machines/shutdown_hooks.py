@@ -1,7 +1,5 @@
 """Run a script on a node while it reboots or powers off, at a chosen place in systemd's order."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import _

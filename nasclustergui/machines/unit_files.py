@@ -1,7 +1,5 @@
 """Determine from the unit files on disk how systemd will start a service at the next boot."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from base64 import b64decode

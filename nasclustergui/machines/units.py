@@ -1,7 +1,5 @@
 """Commands and steps that change systemd units."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from enum import StrEnum

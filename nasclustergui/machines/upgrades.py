@@ -1,7 +1,5 @@
 """Upgrade a node's packages with apt, and find out which updates are still pending."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 from nasclustergui.core.command import Command

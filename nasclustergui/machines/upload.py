@@ -1,7 +1,5 @@
 """Copy a file from this workstation to a node, as a step of a plan."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import replace
 from pathlib import Path

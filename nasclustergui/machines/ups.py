@@ -1,7 +1,5 @@
 """Read what Network UPS Tools (NUT) on a node know."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The faults of a UPS. The code is that of the nodes, in `nascluster_node/ups.py`, so notifications agree with it."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.node_library import load_library_module

@@ -1,7 +1,5 @@
 """Find directories that a service needs at its start, but that will be gone after a reboot."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """Replaces names and addresses with consistent pseudonyms."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping

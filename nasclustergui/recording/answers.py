@@ -1,7 +1,5 @@
 """Serializes the results and errors of node commands for recordings."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

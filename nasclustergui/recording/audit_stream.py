@@ -1,7 +1,5 @@
 """The audit log within an exported recording, stored as a stream of entries."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

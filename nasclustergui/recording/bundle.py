@@ -3,8 +3,6 @@
 In addition to the contents of a recording, it has the audit log's entries; see `recording.audit_stream`.
 """
 
-from __future__ import annotations
-
 import math
 import re
 import sqlite3

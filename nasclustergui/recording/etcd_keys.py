@@ -1,7 +1,5 @@
 """The keys of a recorded etcd, with every recorded version by revision."""
 
-from __future__ import annotations
-
 import json
 import threading
 from bisect import bisect_left, bisect_right

@@ -4,8 +4,6 @@ every change.
 A recording stores each response under a source (a node, etcd or a subsystem) and a request (a key for what was read).
 """
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Callable, Iterable

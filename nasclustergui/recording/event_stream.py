@@ -1,7 +1,5 @@
 """The stream of events and ongoing problems that the window saw while recording."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from itertools import zip_longest

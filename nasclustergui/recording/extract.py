@@ -1,7 +1,5 @@
 """Extracts a time range from recordings into a new one, optionally changing names and times."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import islice

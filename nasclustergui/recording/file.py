@@ -7,8 +7,6 @@ Tables: `about` holds the metadata, `question` the sources and requests, `answer
 which response applied to which request in which period. See docs/design/recordings.md.
 """
 
-from __future__ import annotations
-
 import errno
 import json
 import os

@@ -1,7 +1,5 @@
 """Finds and opens recordings by name."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Limits and checks for reading a recording, which is untrusted input. Each check raises ValueError with the cause."""
 
-from __future__ import annotations
-
 import sqlite3
 import threading
 import zlib

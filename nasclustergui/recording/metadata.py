@@ -1,7 +1,5 @@
 """The metadata of a recording."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """The named times of the demo's story."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 from nasclustergui.recording.playback import Playback

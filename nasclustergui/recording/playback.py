@@ -3,8 +3,6 @@
 A recording stores each response under a source (a node, etcd or a subsystem) and a request (a key for what was read).
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, suppress

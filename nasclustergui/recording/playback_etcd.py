@@ -1,7 +1,5 @@
 """A stand-in for the etcd client that replays a recording. It opens no connections and reads no certificates."""
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Callable

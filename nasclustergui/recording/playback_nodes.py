@@ -1,7 +1,5 @@
 """Stand-ins for live nodes that replay a recording. They cannot change anything."""
 
-from __future__ import annotations
-
 import threading
 from bisect import bisect_right
 from collections.abc import Iterable

@@ -4,8 +4,6 @@ A response is stored under a source (a node, etcd or a subsystem) and a request 
 command line). A stream is a named series of timestamped entries.
 """
 
-from __future__ import annotations
-
 import sqlite3
 import threading
 import time

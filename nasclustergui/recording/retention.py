@@ -1,7 +1,5 @@
 """Keeps recent recordings of every cluster in daily files, deleting the oldest to stay within the limits."""
 
-from __future__ import annotations
-
 import re
 import sqlite3
 from collections.abc import Iterable

@@ -4,8 +4,6 @@ Users may be called "max" or "info", so replacing their names throughout a recor
 replaced in those states, and in the texts of events, logs and the audit log.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterable, Iterator

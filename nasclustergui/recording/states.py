@@ -3,8 +3,6 @@
 Recording the individual responses would not be enough, because a state also depends on earlier polls.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Iterator

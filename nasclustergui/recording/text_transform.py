@@ -1,7 +1,5 @@
 """Transforms the texts in recorded data while keeping its format valid."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Removes this workstation's paths and certificates from an exported recording."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Load a TLS client certificate from memory."""
 
-from __future__ import annotations
-
 import secrets
 import ssl
 import tempfile

@@ -1,7 +1,5 @@
 """Skips an expensive reading while a cheap command shows that its result cannot have changed."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace

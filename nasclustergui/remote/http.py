@@ -1,7 +1,5 @@
 """HTTP requests to services on a node, tunnelled through the node's SSH connection."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from http import HTTPStatus

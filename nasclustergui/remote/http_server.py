@@ -1,7 +1,5 @@
 """HTTP requests to a server of the profile, directly or through a node, with login, TLS and tenant."""
 
-from __future__ import annotations
-
 import base64
 import os
 import socket

@@ -1,7 +1,5 @@
 """Direct and TLS connections for `http.client` that obey the request's deadline, like the SSH tunnels."""
 
-from __future__ import annotations
-
 import socket
 import ssl
 from collections.abc import Callable

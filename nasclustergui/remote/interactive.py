@@ -1,7 +1,5 @@
 """A long-lived process on a node that answers requests on its standard input."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from dataclasses import replace

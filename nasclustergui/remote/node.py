@@ -1,7 +1,5 @@
 """The interface for running commands on nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """Measures the outage that clients of a service experience."""
 
-from __future__ import annotations
-
 import socket
 import time
 from contextlib import suppress

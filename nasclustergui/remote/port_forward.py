@@ -1,7 +1,5 @@
 """Forward a port of this workstation to a service on a node, like `ssh -L`."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from contextlib import closing, suppress

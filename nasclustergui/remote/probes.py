@@ -1,7 +1,5 @@
 """Runs the probes in `resources/probes` on this workstation or on a node."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

@@ -6,8 +6,6 @@ the kernel's Documentation/admin-guide/iostats.rst and POSIX `df -P`. The parser
 expressions because it handles up to 200 replies a second.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from math import nan

@@ -1,7 +1,5 @@
 """The oldest Python that the scripts and programs in `resources/` run on, and the commands that depend on it."""
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.command import Command, Result

@@ -3,8 +3,6 @@
 A recording stores a cluster's responses in a file, so that they can be played back later.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Protocol
 

@@ -1,7 +1,5 @@
 """Samples the metrics of all nodes, with one long-lived SSH session per node and a single thread for all of them."""
 
-from __future__ import annotations
-
 import shlex
 import threading
 import time

@@ -4,8 +4,6 @@ With TLS 1.2 such a server aborts the handshake before OpenSSL exposes the certi
 With TLS 1.3 it is encrypted, but the client is only rejected after the handshake (RFC 5246 7.4, RFC 8446 4.4).
 """
 
-from __future__ import annotations
-
 import socket
 import ssl
 

@@ -4,8 +4,6 @@ The manifest is the JSON object {"signed": TEXT, "signature": BASE64}, signed wi
 `Release`. `packaging/manifest.py` writes it.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import time

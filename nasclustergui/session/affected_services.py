@@ -1,7 +1,5 @@
 """Names the shares and backup jobs that a plan affects on the command line, which does not poll as the window does."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.console.job_runner import run_query

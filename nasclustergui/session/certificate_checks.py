@@ -1,7 +1,5 @@
 """The postconditions of certificate steps. An empty node name stands for this workstation."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from dataclasses import dataclass
 

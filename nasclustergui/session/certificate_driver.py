@@ -4,8 +4,6 @@ Keys are created while a step runs, so no plan, audit log or script contains one
 which may not exist yet or may be unreachable because a certificate has expired.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The plan steps that use the CA on this workstation. `session.certificate_driver` runs them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The reboot check for a single daemon: would it come back, and who serves meanwhile? Runs in worker threads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Protocol
 

@@ -3,8 +3,6 @@
 A gap is a part of the cluster that the application does not check. Dismissing it stops the warning about it.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Prevents placing new bricks on drained nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.console.job_runner import run_without_progress

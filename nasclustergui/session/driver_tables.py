@@ -1,7 +1,5 @@
 """Collects the task waiters and command runners of a subsystem's features."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import cached_property
 from importlib import import_module

@@ -1,7 +1,5 @@
 """Finds coverage gaps: services and cluster members that exist, but that no subsystem checks. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, Protocol
 

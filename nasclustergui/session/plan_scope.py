@@ -5,8 +5,6 @@ together. These are not file paths: "node/NAME/system" stands for a node's /etc/
 for everything on that node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from nasclustergui.core.plan import Plan, Step

@@ -1,7 +1,5 @@
 """Creates a session from a recording, so that the layers above treat it like a live cluster."""
 
-from __future__ import annotations
-
 from nasclustergui.local.audit import AuditLog
 from nasclustergui.recording.audit_stream import playback_audit_file
 from nasclustergui.recording.playback import Playback

@@ -1,7 +1,5 @@
 """Runs the `nasclustergui profile …` steps of plans, which edit the cluster's profile on this workstation."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The session: one connected cluster, with everything that the window or a command needs to read and change it."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress

@@ -3,8 +3,6 @@
 For a cluster without a store, they are stored in a directory on this workstation.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass

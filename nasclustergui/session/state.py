@@ -3,8 +3,6 @@
 A reading is one attempt to read a subsystem's state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """What a subsystem contributes when nodes get other addresses or another name. See docs/design/addresses.md."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import IntEnum

@@ -1,7 +1,5 @@
 """What a subsystem contributes to a cluster backup and its restore. See docs/design/cluster-backup.md."""
 
-from __future__ import annotations
-
 import gzip
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Iterable, Mapping

@@ -1,7 +1,5 @@
 """Lets one subsystem keep a directory that moves in the backups of another."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from nasclustergui.core.plan import Plan

@@ -1,7 +1,5 @@
 """The base class of all subsystems, with the hooks for plans and the search."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cached_property
 from importlib import import_module

@@ -1,7 +1,5 @@
 """Bind hooks lazily, and detect which of them a subsystem overrides."""
 
-from __future__ import annotations
-
 from importlib import import_module
 from typing import Any
 

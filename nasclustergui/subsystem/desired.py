@@ -1,7 +1,5 @@
 """What a subsystem says about the desired state of the nodes. See docs/design/desired-state.md."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from enum import Enum, auto

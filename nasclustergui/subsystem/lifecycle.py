@@ -1,7 +1,5 @@
 """What a subsystem contributes when a node joins, is drained, reboots, fails or leaves."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from enum import StrEnum
 from functools import cached_property

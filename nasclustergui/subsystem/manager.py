@@ -1,7 +1,5 @@
 """The manager, which does a subsystem's I/O, and the cluster as a manager sees it."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Mapping
 from functools import cached_property

@@ -1,7 +1,5 @@
 """What a subsystem contributes to the Nodes page and the topology diagram."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from enum import Enum, auto
 from functools import cached_property

@@ -1,7 +1,5 @@
 """What a subsystem contributes to the Overview, the metrics and the output of `status`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 

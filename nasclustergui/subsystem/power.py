@@ -1,7 +1,5 @@
 """What a subsystem contributes when nodes are shut down and started. See docs/design/power.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import IntEnum, auto

@@ -1,7 +1,5 @@
 """Lets one subsystem limit a directory on the volumes of another."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from nasclustergui.core.plan import Plan

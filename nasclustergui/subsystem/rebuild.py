@@ -1,7 +1,5 @@
 """What a subsystem contributes when a node is rebuilt or replaced. See docs/design/rebuild.md."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from enum import IntEnum

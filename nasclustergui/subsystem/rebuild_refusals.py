@@ -1,7 +1,5 @@
 """What several subsystems say when they cannot restore their part of a node."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystem.rebuild import RebuildSteps, RebuildTarget, rebuild_obstacle

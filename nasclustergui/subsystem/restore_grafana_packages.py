@@ -1,7 +1,5 @@
 """Install Loki, Alloy and Grafana again from the source that their setup used."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 

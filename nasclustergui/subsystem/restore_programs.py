@@ -1,7 +1,5 @@
 """Restore the programs and accounts of services that the system's package sources lack. A backup has no programs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """Lets one subsystem change the options of another's volumes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Protocol
 

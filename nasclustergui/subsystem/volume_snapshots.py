@@ -1,7 +1,5 @@
 """Lets one subsystem take a snapshot of another's volume."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from nasclustergui.core.plan import Plan

@@ -1,7 +1,5 @@
 """Announce changes to screen readers."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QWidget
 
 

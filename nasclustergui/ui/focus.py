@@ -1,7 +1,5 @@
 """Keyboard focus: one focus ring for all controls, and F6 to move between the regions of a window."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

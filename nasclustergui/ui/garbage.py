@@ -1,7 +1,5 @@
 """Run Python's garbage collector only in the GUI thread, and only for short pauses."""
 
-from __future__ import annotations
-
 import gc
 import sys
 import time

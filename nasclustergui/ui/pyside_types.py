@@ -1,7 +1,5 @@
 """Work around a crash of PySide when a thread imports modules that use Qt."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from PySide6 import QtCore, QtGui, QtWidgets

@@ -1,7 +1,5 @@
 """Show Qt's own texts in the application's language: context menus, file dialogs, month and day names."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QCoreApplication, QLibraryInfo, QLocale, QTranslator
 from PySide6.QtGui import QKeySequence
 

@@ -1,7 +1,5 @@
 """Limit a window's size to the screen that it opens on."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize, Qt
 from PySide6.QtWidgets import QWidget
 

@@ -1,7 +1,5 @@
 """Deliver the statuses of the cluster's objects to the tables and titles of a window."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QObject, Signal

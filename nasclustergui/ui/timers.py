@@ -1,7 +1,5 @@
 """Create a timer in a single expression. The caller still has to `start()` it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QObject, QTimer

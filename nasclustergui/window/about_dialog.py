@@ -1,7 +1,5 @@
 """The About dialog: version, platform, and the licences of all components, available offline."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize, Qt
 from PySide6.QtWidgets import QWidget
 

@@ -1,7 +1,5 @@
 """The application's version and resource usage, for display and for bug reports."""
 
-from __future__ import annotations
-
 import PySide6
 from PySide6.QtGui import QGuiApplication
 from PySide6.QtWidgets import QWidget

@@ -1,7 +1,5 @@
 """Add a node from the Nodes page: show the dialog, verify host keys, save the profile, and reopen the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Features that are independent of a cluster: settings, help, the About dialog, update checks and crash reports."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial

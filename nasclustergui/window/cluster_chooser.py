@@ -1,7 +1,5 @@
 """The dialog (Ctrl+Shift+C) to open, create, edit and remove cluster profiles."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path

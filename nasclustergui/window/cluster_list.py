@@ -1,7 +1,5 @@
 """The table of stored cluster profiles with their health, on the start page and in the cluster chooser."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

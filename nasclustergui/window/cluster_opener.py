@@ -1,7 +1,5 @@
 """Open and close clusters and recordings in the main window. Imported after the first paint."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """The window's commands. The menu bar, the shortcuts, the search and the list of shortcuts are all built from them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from enum import Enum, auto

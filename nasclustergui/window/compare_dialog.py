@@ -1,7 +1,5 @@
 """Compare two points in time of a recording: a fixed one and the one that the window shows."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from PySide6.QtCore import QSize, Qt

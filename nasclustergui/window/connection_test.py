@@ -1,7 +1,5 @@
 """The connection test: log in to every node, confirm root access and query the services. Changes nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import partial

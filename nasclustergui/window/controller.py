@@ -1,7 +1,5 @@
 """Keep the state of one cluster up to date: poll, merge the readings, detect events and run plans."""
 
-from __future__ import annotations
-
 import math
 import threading
 import time

@@ -1,7 +1,5 @@
 """Show the SSH and etcd login prompts of worker threads to the user, one at a time and without duplicates."""
 
-from __future__ import annotations
-
 import contextlib
 import threading
 from collections import deque

@@ -1,7 +1,5 @@
 """Desktop notifications for new alerts while the window is not active."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from PySide6.QtCore import QObject, Signal

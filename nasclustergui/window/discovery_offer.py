@@ -1,7 +1,5 @@
 """The part of the connection test that shows the discovered nodes and services."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.discovery.survey import DiscoveryResult

@@ -1,7 +1,5 @@
 """The events of the open cluster and the start times of its problems, live or from a recording."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Callable
 from itertools import islice

@@ -1,7 +1,5 @@
 """Keeps track of the health of the stored clusters while a list of them is on screen."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Host key dialogs. The user verifies unknown and changed keys before they are trusted."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Keep the forms of running and failed plans, so that nothing has to be entered twice."""
 
-from __future__ import annotations
-
 from nasclustergui.core.job import Job
 from nasclustergui.ui.dialogs.submission import SubmittedForm
 

@@ -1,7 +1,5 @@
 """The actions that cannot work on a recording, because they open connections or write to this workstation."""
 
-from __future__ import annotations
-
 _LIVE_ACTION_PREFIXES = (
     "cluster.backup",
     "cluster.gluster_tls",

@@ -1,7 +1,5 @@
 """What the window shows while the application, a profile or a recording loads. Part of the first paint."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from PySide6.QtCore import Qt

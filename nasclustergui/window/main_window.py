@@ -3,8 +3,6 @@
 It does not depend on any cluster code, so that it loads quickly.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Collection, Sequence
 from functools import cached_property, partial

@@ -1,7 +1,5 @@
 """The menu bar, which also provides the window's shortcuts. On macOS it is the native one."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import Qt
 from PySide6.QtGui import QAction, QKeySequence
 from PySide6.QtWidgets import QMenu, QMenuBar

@@ -3,8 +3,6 @@
 Each window is a process of its own, with its own playback clock, passwords and jobs.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from nasclustergui.core.errors import NasError

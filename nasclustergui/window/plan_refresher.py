@@ -1,7 +1,5 @@
 """Rebuild a plan from the cluster's current state before it is shown, since a page's data may be outdated."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The toasts that report how a plan ended, with links to what can be done next."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Play a recording in the window by moving its clock and refreshing all pages."""
 
-from __future__ import annotations
-
 import math
 import time
 from contextlib import ExitStack, closing

@@ -1,7 +1,5 @@
 """The polling rate of the open cluster and the state of its lock, as shown in the status bar."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtCore import QEvent, QObject, Qt, Signal

@@ -1,7 +1,5 @@
 """Keep the nodes' list of probes current while a window is open."""
 
-from __future__ import annotations
-
 import time
 from functools import partial
 

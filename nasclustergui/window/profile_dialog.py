@@ -1,7 +1,5 @@
 """The cluster settings: the dialog for editing a cluster profile, or for creating one without connecting."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The form for a cluster profile, with one section for each service. It is validated as the user types."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The table model for a profile's nodes, and the parser for pasted host lists."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The node table of the profile form, and the form's validation messages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The list that selects a section of the cluster settings."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtCore import Qt, Signal

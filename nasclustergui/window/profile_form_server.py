@@ -1,7 +1,5 @@
 """The part of the profile form for an existing Prometheus or Loki."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QCheckBox, QLineEdit
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The search (Ctrl+K): fills an index when the palette opens, answers its queries, and runs the chosen item."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property, partial
 

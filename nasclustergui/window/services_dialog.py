@@ -1,7 +1,5 @@
 """The dialog that lists the supported services that this cluster does not have, and how to get them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The application settings. Changes are applied immediately and saved to a file."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The list of keyboard shortcuts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from PySide6.QtCore import QSize

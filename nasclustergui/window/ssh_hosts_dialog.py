@@ -1,7 +1,5 @@
 """The dialog for selecting a cluster's nodes from the hosts in the user's SSH configuration."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize, Qt, Signal
 from PySide6.QtGui import QKeyEvent, QMouseEvent
 from PySide6.QtWidgets import QWidget

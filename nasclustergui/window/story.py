@@ -1,7 +1,5 @@
 """Lead through the moments of the demo's story, from a menu in the playback bar."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
 from typing import NamedTuple

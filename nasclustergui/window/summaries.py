@@ -1,7 +1,5 @@
 """The short texts about a cluster in the sidebar and the status bar."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import short_time

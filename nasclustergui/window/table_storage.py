@@ -1,7 +1,5 @@
 """Keeps the columns of a window's tables in a file, and writes their CSV exports."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Check for a newer version if the user has enabled it. Updates are only announced, never installed."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QObject, QUrl, Signal
 from PySide6.QtGui import QDesktopServices
 from PySide6.QtWidgets import QCheckBox, QWidget

@@ -1,7 +1,5 @@
 """The start page, shown while no cluster is open: the stored clusters and the ways to add one."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from pathlib import Path

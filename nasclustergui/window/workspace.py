@@ -1,7 +1,5 @@
 """One open cluster in the window: its controller, pages and jobs dock, and the connections between them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial

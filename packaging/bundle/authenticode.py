@@ -3,8 +3,6 @@
 makensis runs this file as a script to sign the uninstaller: python3 authenticode.py FILE
 """
 
-from __future__ import annotations
-
 import base64
 import os
 import shlex

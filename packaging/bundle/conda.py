@@ -1,7 +1,5 @@
 """Reads what conda-forge has installed into an environment."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from pathlib import Path

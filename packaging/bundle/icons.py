@@ -1,7 +1,5 @@
 """Converts the application icon to the Windows and macOS formats, both of which contain one PNG per size."""
 
-from __future__ import annotations
-
 import struct
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Extracts the runtime requirements from requirements.lock, which also pins the development tools."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 

@@ -1,7 +1,5 @@
 """Downloads the components of the packages. They are pinned, verified by hash and cached in build/."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Prepares what a release publishes besides the installers: the wheel, bills of materials, checksums and notes."""
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import re

@@ -1,7 +1,5 @@
 """Writes a software bill of materials in CycloneDX format with Syft, from the files that a package installs."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

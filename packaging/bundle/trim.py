@@ -1,7 +1,5 @@
 """Removes files that the application never loads: unused Qt modules, development tools, headers and tests."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable, Iterable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Assembles the .app for one architecture: Python, the application and its dependencies."""
 
-from __future__ import annotations
-
 import os
 import plistlib
 import re

@@ -1,7 +1,5 @@
 """Checks without macOS that the .app can reach the certificate store, and has valid entitlements and Info.plist."""
 
-from __future__ import annotations
-
 import plistlib
 import re
 import zipfile

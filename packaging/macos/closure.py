@@ -1,7 +1,5 @@
 """Checks that every library the .app needs is either bundled where macOS looks for it or part of macOS."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Signs and notarises a disk image with Apple's own tools. Runs only on macOS."""
 
-from __future__ import annotations
-
 import base64
 import json
 import os

@@ -1,7 +1,5 @@
 """Writes a macOS disk image (UDIF): a volume's sectors in compressed chunks, followed by a chunk table."""
 
-from __future__ import annotations
-
 import plistlib
 import struct
 import zlib

@@ -1,7 +1,5 @@
 """Reads the architecture and dependencies of Mach-O files (macOS executables and libraries)."""
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Verifies the signature of an .app without macOS: every file must be covered and unchanged."""
 
-from __future__ import annotations
-
 import hashlib
 import plistlib
 import struct

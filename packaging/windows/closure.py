@@ -1,7 +1,5 @@
 """Checks that every library the application needs is either bundled where Windows looks for it or part of Windows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Generates the `wixl` source of the MSI package, which is meant for deployment to many computers."""
 
-from __future__ import annotations
-
 import uuid
 from pathlib import Path
 from xml.etree.ElementTree import Element, SubElement, indent, tostring

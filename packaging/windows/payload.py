@@ -1,7 +1,5 @@
 """Assembles the directory that is installed on Windows: Python, the application and its dependencies."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import sys

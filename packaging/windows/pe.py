@@ -1,7 +1,5 @@
 """Reads the imports and exports of PE files (Windows executables and libraries)."""
 
-from __future__ import annotations
-
 import struct
 from dataclasses import dataclass
 from pathlib import Path

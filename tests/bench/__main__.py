@@ -7,8 +7,6 @@ Besides `run() -> Iterable[Figure]`, a module defines:
 - TIMEOUT, in seconds, if it needs longer than the default.
 """
 
-from __future__ import annotations
-
 import ast
 import importlib
 import os

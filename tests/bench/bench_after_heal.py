@@ -4,8 +4,6 @@ The unchanged files are written into the bricks with their GFIDs and handles, si
 The three bricks share the processors, while `find` has them to itself and finds the inodes cached.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from urllib.parse import quote

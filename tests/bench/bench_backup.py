@@ -1,7 +1,5 @@
 """The wall and CPU time of a backup job against plain restic, with the same volume and the same target disk."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from typing import NamedTuple

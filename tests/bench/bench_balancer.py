@@ -4,8 +4,6 @@ Page: CPU milliseconds of the GUI thread including painting, compared with rebui
 Node: CPU milliseconds of everything that runs for one poll, including HAProxy, compared with `socat` and "show stat".
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import statistics

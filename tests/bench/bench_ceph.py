@@ -4,8 +4,6 @@ Tables: CPU milliseconds of the GUI thread including painting, compared with reb
 Node: CPU milliseconds of the long-lived `ceph`, compared with one `ceph` command for each query of the poll.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import closing

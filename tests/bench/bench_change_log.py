@@ -3,8 +3,6 @@
 The share is on a failover volume, the faster kind, where the log's part of the time is largest.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from statistics import median

@@ -1,7 +1,5 @@
 """Live charts: our strip chart against pyqtgraph's plain setData, with 50 series × 3,600 points including painting."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 import numpy as np

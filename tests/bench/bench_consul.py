@@ -4,8 +4,6 @@ Consul is real and runs on loopback. Both sides are counted as HTTP bytes with c
 baseline is the cheapest polling: one request for the catalog and one for all keys.
 """
 
-from __future__ import annotations
-
 import base64
 import tempfile
 import threading

@@ -4,8 +4,6 @@ painting.
 The baseline rebuilds every row. In both cases, unchanged objects keep their identity, as they do with the real manager.
 """
 
-from __future__ import annotations
-
 import statistics
 import time
 from collections.abc import Callable, Iterator

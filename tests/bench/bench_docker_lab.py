@@ -2,8 +2,6 @@
 logs 10 MB.
 """
 
-from __future__ import annotations
-
 import os
 import statistics
 import tempfile

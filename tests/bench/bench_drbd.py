@@ -1,7 +1,5 @@
 """Watching a DRBD resource, compared with polling `drbdadm status` over an open SSH session."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import closing

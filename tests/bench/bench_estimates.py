@@ -1,7 +1,5 @@
 """Compare the time estimates at 30 % of real rebalances and heals in a lab with their actual durations."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from tests.bench.measure import Figure

@@ -1,7 +1,5 @@
 """The time from closing the application to process exit while jobs are stuck."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import time

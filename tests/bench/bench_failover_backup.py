@@ -1,7 +1,5 @@
 """An unchanged backup of a failover volume against plain restic on its mount. The RBD client is a stand-in."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from tests.bench.bench_backup import install_timed_restic, measure, plain_restic

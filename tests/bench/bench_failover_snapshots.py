@@ -3,8 +3,6 @@
 The nodes use the stand-in for the kernel's RBD client, and Ceph has the timeouts for fast disks.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack

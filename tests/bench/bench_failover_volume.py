@@ -4,8 +4,6 @@ The nodes use the stand-in for the kernel's RBD client, whose requests pass thro
 Ceph gets the timeouts for fast disks, although the lab's loop devices claim to be hard disks.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager

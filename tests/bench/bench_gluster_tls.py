@@ -1,7 +1,5 @@
 """A replica 3 volume with TLS compared with one without, on the same disks and in alternating rounds (wall time)."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from statistics import median

@@ -1,7 +1,5 @@
 """Scaling of every parser of files and untrusted text: CPU time for a tenfold input against a typical one."""
 
-from __future__ import annotations
-
 import base64
 import gc
 import math

@@ -1,7 +1,5 @@
 """How much a window that watches as a sudo user adds to a node's journal."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections import Counter

@@ -3,8 +3,6 @@
 Each changed pod belongs to another workload. The baseline rebuilds every row in an empty tree.
 """
 
-from __future__ import annotations
-
 import statistics
 import time
 from collections.abc import Callable, Iterator

@@ -4,8 +4,6 @@ Both are counted at the server's network interface, so kubectl's responses are c
 Kubernetes. Its pods are never scheduled, which makes them smaller and more alike than real ones and favours kubectl.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ Two guests mount with the printed commands. On each, one program appends to an o
 A pause is the longest time between two synced writes, in wall time, and includes the 0.2 s between attempts.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ changed cells per second in a 200-row table, a topology of 200 nodes and 500 vol
 The pages for shares and people follow, with 500 people and 100 shares; see `share_pages.py`.
 """
 
-from __future__ import annotations
-
 import random
 import time
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Benchmark opening and zooming the Monitoring charts: 20 metrics of 4 and of 200 nodes over 24 hours."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Sequence
 from operator import attrgetter

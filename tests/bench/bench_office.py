@@ -3,8 +3,6 @@
 The environment variable NAS_BENCH_SCENES selects among "changes", "idle" and "heal".
 """
 
-from __future__ import annotations
-
 import json
 import math
 import os

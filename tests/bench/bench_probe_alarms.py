@@ -3,8 +3,6 @@
 Two windows watch at once. The second one stands for a workstation outside the clients' network: it reaches only SSH.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """What the probes add to watching a cluster and to `status`, compared with the last release without them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from tests.bench.bench_watch import LARGE, TINY_SCHEDULE, Baseline, Schedule, measure_clusters

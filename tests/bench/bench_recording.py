@@ -1,7 +1,5 @@
 """The cost of recording a cluster of four busy nodes: CPU time in the window, and megabytes per day."""
 
-from __future__ import annotations
-
 import functools
 import os
 import threading

@@ -1,7 +1,5 @@
 """A restore compared with plain restic into the same volume (wall time), and the browser with a very large folder."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import closing

@@ -4,8 +4,6 @@ The listing also has each bucket's ACL, policy, rules and lock, and all users. T
 buckets and scaled. CPU time is that of the commands on the admin node.
 """
 
-from __future__ import annotations
-
 import resource
 import time
 from collections.abc import Iterator

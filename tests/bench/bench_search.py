@@ -3,8 +3,6 @@
 The window is real. The keys are generated in the worker thread, as fast as it can take them, instead of read from etcd.
 """
 
-from __future__ import annotations
-
 import random
 import time
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 All lab nodes share this machine's processors. The second figure shows how much of the difference that leaves possible.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Iterator

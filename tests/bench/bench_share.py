@@ -4,8 +4,6 @@ The servers take turns in each round, and the medians are compared. The rounds a
 nodes. The client is the one of `share benchmark`; it runs on the serving node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from statistics import median
 

@@ -4,8 +4,6 @@ The volume has three replicas, with 1 ms between the nodes. For the memory, ten 
 folder, so the figure is that of the import program without its GlusterFS client.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import tempfile

@@ -3,8 +3,6 @@
 The RBD client is a stand-in. Unlike the import, `mget` does not wait until the files are on the volume's disks.
 """
 
-from __future__ import annotations
-
 import json
 import statistics
 import tempfile

@@ -7,8 +7,6 @@ A rolling reboot is compared with the shorter of two silent deaths. Its pause is
 any client, with one on each floating address. These clients keep their connections, in the silent deaths too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from tests.bench.measure import Figure, fraction

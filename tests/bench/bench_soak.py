@@ -1,7 +1,5 @@
 """Whether the window's memory, threads and file descriptors stay flat while faults come and go for half an hour."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

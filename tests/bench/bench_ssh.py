@@ -1,7 +1,5 @@
 """SSH benchmarks: sampling CPU against OpenSSH's ControlMaster, read latency, cancellation latency and cold start."""
 
-from __future__ import annotations
-
 import os
 import resource
 import socket

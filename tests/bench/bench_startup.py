@@ -3,8 +3,6 @@
 The two are started alternately in separate processes. No profile is loaded, so the network is not involved.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import statistics

@@ -3,8 +3,6 @@
 The figures are CPU milliseconds of the GUI thread including painting. Both get freshly created state objects.
 """
 
-from __future__ import annotations
-
 import statistics
 import time
 from collections.abc import Callable, Iterator

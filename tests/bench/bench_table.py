@@ -3,8 +3,6 @@
 The figures are CPU milliseconds per batch including painting, measured in the same run.
 """
 
-from __future__ import annotations
-
 import random
 import statistics
 import time

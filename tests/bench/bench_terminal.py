@@ -1,7 +1,5 @@
 """Benchmark feeding 10 MB to the terminal emulator, with scrollback, against pyte's own Screen, which has none."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 

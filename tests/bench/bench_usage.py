@@ -4,8 +4,6 @@ The volume has one brick, on the node that mounts it, which is the best case for
 cached. The files are written into the brick with their GFIDs and handles, since a mount would take many minutes.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import closing

@@ -3,8 +3,6 @@
 The real agents run as local processes, without GlusterFS. Both sides read from the disk. Needs root.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

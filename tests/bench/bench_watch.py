@@ -3,8 +3,6 @@
 The environment variable NAS_BENCH_SCENES selects among the scenes "large", "small" and "setup", separated by commas.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import statistics

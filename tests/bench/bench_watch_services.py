@@ -1,7 +1,5 @@
 """The measurements of `watch` on clusters that also run HAProxy and a swarm."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from tests.bench.bench_watch import LARGE, SMALL, TINY_SCHEDULE, Schedule, measure_clusters

@@ -1,7 +1,5 @@
 """Grow a cluster that the setup has made to an office of ordinary size, and put it to work."""
 
-from __future__ import annotations
-
 import subprocess
 import time
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A real sshd on a loopback port for the current user, for the duration of a `with` block."""
 
-from __future__ import annotations
-
 import getpass
 import os
 import shutil

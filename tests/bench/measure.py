@@ -1,7 +1,5 @@
 """Helpers shared by benchmarks: report lines, CPU time per round and event loop latency."""
 
-from __future__ import annotations
-
 import statistics
 import time
 from collections.abc import Callable

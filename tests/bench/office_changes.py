@@ -3,8 +3,6 @@
 Usage: python -m tests.bench.office_changes RUNS. It prints the median seconds of each change as JSON.
 """
 
-from __future__ import annotations
-
 import json
 import statistics
 import sys

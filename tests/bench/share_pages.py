@@ -3,8 +3,6 @@
 The window plays the demo, so that it connects to nothing, but gets generated states of the shares.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial

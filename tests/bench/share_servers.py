@@ -1,7 +1,5 @@
 """The servers that the benchmarks of shares compare. All of them serve from node 1."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The check that the tests apply to every benchmark."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Run the application with the given arguments, and show its pages one after the other until it is killed."""
 
-from __future__ import annotations
-
 import itertools
 import sys
 

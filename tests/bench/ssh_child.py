@@ -1,7 +1,5 @@
 """The cold-start process for `bench_ssh`: runs a command on a few nodes in parallel, as a command does."""
 
-from __future__ import annotations
-
 import gc
 import sys
 from functools import partial

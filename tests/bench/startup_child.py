@@ -1,7 +1,6 @@
 """Start the application or a bare window until its first paint: `python -m tests.bench.startup_child app|bare`."""
 
 # Import nothing here that the bare window would not need.
-from __future__ import annotations
 
 import os
 import sys

@@ -1,7 +1,5 @@
 """A lab with many volumes, and the means to measure what a window or a command costs on it."""
 
-from __future__ import annotations
-
 import io
 import json
 import os

@@ -1,7 +1,5 @@
 """A cluster that the application has set up from bare machines, and its administrator's window."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Iterator

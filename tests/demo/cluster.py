@@ -1,7 +1,5 @@
 """A temporary four-node lab cluster for `./run` and the tour."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -3,8 +3,6 @@
 Without a display, it saves screenshots of the short tour or of the recording's pages instead.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """The pictures of the manual that are taken in the demo, by file name. `./run pictures` renews them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from enum import Enum, auto

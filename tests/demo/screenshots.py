@@ -1,7 +1,5 @@
 """Take screenshots of every page of the demo recording, or with --docs the manual's pictures in `scenes.py`."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import signal

@@ -1,11 +1,10 @@
 """Find all dialogs of the application by introspection, so that no test can forget one."""
 
-from __future__ import annotations
-
 import importlib
 import inspect
 import pkgutil
 import typing
+from annotationlib import Format
 from collections.abc import Iterator, Set
 from typing import Any
 from unittest.mock import Mock
@@ -49,7 +48,7 @@ def remaining_dialogs(opened: Set[type], window: QWidget, jobs: JobRunner) -> It
 
 
 def build_with_examples(kind: type[QDialog], window: QWidget, jobs: JobRunner) -> QDialog:
-    parameters = list(inspect.signature(kind.__init__).parameters.values())[1:]
+    parameters = list(inspect.signature(kind.__init__, annotation_format=Format.FORWARDREF).parameters.values())[1:]
     known = hints(kind.__init__)
     error: Exception | None = None
     for seed in SEEDS:

@@ -1,7 +1,5 @@
 """Fixtures for widget tests: start in English with the light theme, and let no widget outlive its test."""
 
-from __future__ import annotations
-
 import faulthandler
 from collections.abc import Iterator
 from functools import partialmethod

@@ -1,7 +1,5 @@
 """The connect dialog in each of its steps, without connecting to anything."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from PySide6.QtWidgets import QWidget

@@ -1,7 +1,5 @@
 """The real window on the demo recording, operated with the mouse and the keyboard."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """Drag-and-drop helpers: synthesized events, and xdotool arguments for a real pointer."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QCoreApplication, QEvent, QMimeData, QPoint, QPointF, Qt
 from PySide6.QtGui import QDragEnterEvent, QDragMoveEvent, QDropEvent, QMouseEvent
 from PySide6.QtTest import QTest

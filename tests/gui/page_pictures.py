@@ -1,7 +1,5 @@
 """Screenshots of a page as the window would show it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from PySide6.QtCore import QSize

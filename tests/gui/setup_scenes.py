@@ -1,7 +1,5 @@
 """The setup wizard at each of its steps, with made-up machines to which it never connects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from unittest.mock import Mock

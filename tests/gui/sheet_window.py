@@ -1,7 +1,5 @@
 """A sample window with the shell and one table page, for screenshots and layout tests."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QTabBar, QWidget
 
 from nasclustergui.core.profile import Environment

@@ -1,7 +1,5 @@
 """Every benchmark that needs no lab still runs, at a tiny size. The figures are not checked."""
 
-from __future__ import annotations
-
 import sys
 
 import pytest

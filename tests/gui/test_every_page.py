@@ -4,8 +4,6 @@ The first test of a language and appearance walks through the window, and the ot
 Set WALK_PICTURES=FOLDER to save a screenshot of each.
 """
 
-from __future__ import annotations
-
 import functools
 import gettext
 import itertools

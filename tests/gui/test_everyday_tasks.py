@@ -3,8 +3,6 @@
 Tasks that only need readings run on the demo. Those that a recording does not allow run on a fake live cluster.
 """
 
-from __future__ import annotations
-
 import inspect
 import time
 from collections.abc import Iterator

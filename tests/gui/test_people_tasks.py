@@ -1,7 +1,5 @@
 """Every daily task about people takes at most six clicks from the Overview. A double click counts as two."""
 
-from __future__ import annotations
-
 import pytest
 from PySide6.QtCore import Qt
 from PySide6.QtTest import QTest

@@ -1,7 +1,5 @@
 """Press the button of every problem in the whole window, and check that it leads to the problem's subject."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A subsystem from outside the package, registered with one line, appears everywhere."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

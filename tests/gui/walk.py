@@ -1,7 +1,5 @@
 """Walk through a window, trying every tab, button and menu, and inspect everything that appears."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 

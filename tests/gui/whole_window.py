@@ -1,7 +1,5 @@
 """The whole window on a fake cluster, where every read returns a generated example of its result type."""
 
-from __future__ import annotations
-
 import sys
 import time
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Check visible widgets for missing accessible names, truncated text and untranslated text."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """What the tests of address changes share: commands, interruptions, and a GlusterFS client."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import time

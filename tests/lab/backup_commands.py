@@ -1,7 +1,5 @@
 """Run `nasclustergui backup` on a lab."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import time

@@ -1,7 +1,5 @@
 """Back up a lab's cluster, lose its systems, and restore it with the command line."""
 
-from __future__ import annotations
-
 import random
 from pathlib import Path
 from tempfile import mkdtemp

@@ -1,7 +1,5 @@
 """Helpers for load balancer lab tests: read the state, run a plan, and generate client traffic."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Run Ceph operations through the window, and check their results with Ceph's own tools."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """A real CephFS client on the workstation, and the scenarios that it judges on each release of Ceph."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Iterator

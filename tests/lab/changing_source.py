@@ -1,7 +1,5 @@
 """Change the files of a standalone NAS as its users would, and disturb its services."""
 
-from __future__ import annotations
-
 import hashlib
 import itertools
 import random

@@ -1,7 +1,5 @@
 """Faults that only a client notices, and what the command line says about them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager

@@ -1,7 +1,5 @@
 """Delay the packets between the nodes in user space, since not every kernel has netem."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import select

@@ -1,7 +1,5 @@
 """Delete documents over SMB where Samba cannot move them to the bin, and fetch them back as their user does."""
 
-from __future__ import annotations
-
 import os
 import random
 import shlex

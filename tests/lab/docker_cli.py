@@ -1,7 +1,5 @@
 """Helpers for running the command line against a lab with Docker."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from typing import Any

@@ -1,7 +1,5 @@
 """A Samba domain controller on a node outside the cluster, and clients with its accounts."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path

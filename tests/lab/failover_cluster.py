@@ -1,7 +1,5 @@
 """A lab with failover volumes: what its nodes really have mounted, and clients that write to it."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import threading

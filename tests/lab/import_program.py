@@ -1,7 +1,5 @@
 """Run the import program on a standalone NAS, where a plain folder takes the place of the volume."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

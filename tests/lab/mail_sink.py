@@ -1,7 +1,5 @@
 """A mail server on the lab's workstation, which the nodes reach like an office's own."""
 
-from __future__ import annotations
-
 import email
 import email.policy
 import sys

@@ -4,8 +4,6 @@ The bricks are on the machine and on nodes 1 and 2, whose plain disks the lab's 
 Node 3 is the third manager, because etcd would take a fifth of the machine's emulated processor.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 import uuid

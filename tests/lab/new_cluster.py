@@ -1,7 +1,5 @@
 """Run `nasclustergui setup` against bare lab nodes, from a workstation with its own profiles and audit log."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

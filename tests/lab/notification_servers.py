@@ -1,7 +1,5 @@
 """A webhook, an SMTP server and mocks of chat services for Alertmanager to deliver to, on a lab node."""
 
-from __future__ import annotations
-
 import json
 import quopri
 from pathlib import Path

@@ -4,8 +4,6 @@ A folder is only moved into an older one, so that it never ends up below a folde
 other clients could not open it there, and the status would rightly never become Healthy.
 """
 
-from __future__ import annotations
-
 import hashlib
 import itertools
 from collections.abc import Iterator

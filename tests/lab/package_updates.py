@@ -1,7 +1,5 @@
 """A package source on a lab node, with small packages for the real apt and dpkg."""
 
-from __future__ import annotations
-
 from tests.lab.cluster import Lab
 
 _RESET = r"""set -e

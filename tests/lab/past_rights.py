@@ -1,7 +1,5 @@
 """An office whose rights change between snapshots. What smbclient reads today decides what it may read of the past."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Iterable

@@ -4,8 +4,6 @@ Run it as `python -m tests.lab.patient_program`. With the usual limits, such a n
 check rightly refuses it. The limits of the programs that are installed on the nodes are not changed.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Helpers for the tests that shut a lab down and start it again."""
 
-from __future__ import annotations
-
 import json
 
 from tests.lab.cluster import Lab

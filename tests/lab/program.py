@@ -4,8 +4,6 @@ Importing the application takes more CPU time than most commands, and a test mod
 call starts a new interpreter. Later calls are forked from a process that has preloaded what earlier calls needed.
 """
 
-from __future__ import annotations
-
 import gc
 import json
 import os

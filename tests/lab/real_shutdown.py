@@ -3,8 +3,6 @@
 A node of the lab keeps its network to the end, so the kernel closes the connections of whatever is killed last.
 """
 
-from __future__ import annotations
-
 from tests.lab.cluster import Lab
 
 LOG = "/var/log/lab-shutdown"

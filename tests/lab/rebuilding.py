@@ -1,7 +1,5 @@
 """Rebuild lab nodes from the command line, and judge the result as a client."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """An office that loses everything but its backup repository, and the clients that judge what comes back."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Callable, Iterator

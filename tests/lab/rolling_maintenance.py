@@ -1,7 +1,5 @@
 """Runs `node maintain` against a lab."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager

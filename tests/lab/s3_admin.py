@@ -1,7 +1,5 @@
 """A gateway as other people configure it, the application's plans against it, and boto3 as the judge."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

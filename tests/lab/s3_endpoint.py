@@ -1,7 +1,5 @@
 """Set up S3 through the window, and use it with boto3."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator

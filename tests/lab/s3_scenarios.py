@@ -1,7 +1,5 @@
 """The tests of S3 users and buckets that run against each Ceph release. A real gateway and boto3 judge them."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Operate the setup wizard against three bare nodes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from PySide6.QtWidgets import QApplication

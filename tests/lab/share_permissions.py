@@ -1,7 +1,5 @@
 """Users, shares and generated permissions for the lab tests of ACLs."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from random import Random

@@ -1,7 +1,5 @@
 """One window shared by the tests of a module, since opening it takes as long as many a test."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager

@@ -1,7 +1,5 @@
 """Set up clustered SMB in a lab, and write to it as a client while nodes fail."""
 
-from __future__ import annotations
-
 import itertools
 import subprocess
 import threading

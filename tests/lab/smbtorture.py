@@ -1,7 +1,5 @@
 """Run the functional SMB 2 suites of smbtorture, Samba's conformance test, from the hub."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor

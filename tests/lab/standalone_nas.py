@@ -1,7 +1,5 @@
 """A single NAS to import from, with sample files, and a real client's view of a share."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """A driver for the window on a lab with Docker, for tests of the Docker page."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from PySide6.QtWidgets import QComboBox, QLineEdit, QSpinBox

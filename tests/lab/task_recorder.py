@@ -1,7 +1,5 @@
 """Run real rebalances and heals on a lab and sample them as the application does, for benchmarks and recordings."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from contextlib import suppress

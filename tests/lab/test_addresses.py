@@ -1,7 +1,5 @@
 """Change addresses and a name in a cluster that was configured by hand."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lab.address_changes import apply, kill_at, refusal, writing_through_mount

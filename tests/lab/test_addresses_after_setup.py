@@ -1,7 +1,5 @@
 """Change addresses and a name in a cluster that the setup has made. The tests build on each other."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lab.address_changes import apply

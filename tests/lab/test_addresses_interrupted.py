@@ -1,7 +1,5 @@
 """An address change that is killed in each of its phases, and made again, ends in a healthy cluster."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

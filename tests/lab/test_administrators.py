@@ -1,7 +1,5 @@
 """A second administrator keeps up with what the first one does. The tests run in order."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 

@@ -1,7 +1,5 @@
 """Changes to a real HAProxy: good ones do not disturb clients, and bad ones are rolled back."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 import pytest

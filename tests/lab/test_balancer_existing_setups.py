@@ -1,7 +1,5 @@
 """Existing HAProxy setups with other files, variables and sockets. GO and "Done" are reported only with evidence."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

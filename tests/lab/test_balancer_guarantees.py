@@ -2,8 +2,6 @@
 configuration.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """A drained or rebooted node hands its virtual IP over and takes it back, and HTTP clients lose no request."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

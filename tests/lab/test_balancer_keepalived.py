@@ -1,7 +1,5 @@
 """Existing keepalived setups: includes, parameters, conditionals, sync groups, and other names and files."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """keepalived options that Debian 12's version lacks."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.session.session import Session

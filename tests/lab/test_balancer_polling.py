@@ -1,7 +1,5 @@
 """The quick poll of a HAProxy node is used while nothing changes, and hides no change."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.core.command import Result

@@ -1,7 +1,5 @@
 """The probes of frontends and virtual IPs, compared with what curl gets."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.console.exit_codes import Exit

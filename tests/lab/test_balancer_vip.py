@@ -1,7 +1,5 @@
 """A virtual IP on two real keepalived nodes, as a client sees it: create, move, test failover, lose a node, delete."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 import sys

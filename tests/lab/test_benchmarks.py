@@ -1,7 +1,5 @@
 """Every benchmark that starts a lab still runs, at a tiny size. The figures are not checked."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.bench.__main__ import names, needs_lab

@@ -1,7 +1,5 @@
 """Gateways and metadata servers that run, but could not do their work after a restart or a takeover."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

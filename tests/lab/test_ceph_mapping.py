@@ -1,7 +1,5 @@
 """Map an RBD image in the real kernel of a guest (node2), against Ceph 16 on node1."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -1,7 +1,5 @@
 """Ceph's operations through the window, against Ceph 16."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

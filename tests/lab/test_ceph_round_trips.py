@@ -3,8 +3,6 @@
 The tests build on each other. The gateway is set up by hand.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import closing, contextmanager

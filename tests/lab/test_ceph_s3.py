@@ -1,7 +1,5 @@
 """S3 users, keys and buckets against a gateway of Ceph 16 with its default zone."""
 
-from __future__ import annotations
-
 import os
 import threading
 import time

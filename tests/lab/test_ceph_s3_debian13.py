@@ -1,7 +1,5 @@
 """S3 users, keys and buckets against a gateway of Ceph 18, in a realm and a zone that are not the default."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

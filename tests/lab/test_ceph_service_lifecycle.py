@@ -3,8 +3,6 @@
 The tests build on each other. boto3 and a libcephfs client judge them.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

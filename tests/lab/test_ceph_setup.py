@@ -1,7 +1,5 @@
 """Set up Ceph 18 on Debian 13 nodes that already have its packages, and use it on the command line."""
 
-from __future__ import annotations
-
 import shlex
 import socket
 import subprocess

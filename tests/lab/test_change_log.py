@@ -1,7 +1,5 @@
 """The change log with real clients, on both kinds of volume, and with a journal that keeps almost nothing."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """What clients hold while a node goes down: locks on its bricks, and requests to its backend servers."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest

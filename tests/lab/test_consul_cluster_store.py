@@ -1,7 +1,5 @@
 """A cluster with Consul and no etcd: two administrators, shared settings, and an interrupted rolling reboot."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Heartbeats, joining, scaling, elections and removal in a cluster that has Consul, but neither etcd nor GlusterFS."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Iterator

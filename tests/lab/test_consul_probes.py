@@ -1,7 +1,5 @@
 """Faults that Consul's own health reports miss, compared with what its clients get."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager

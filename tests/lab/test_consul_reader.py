@@ -1,7 +1,5 @@
 """The reader against real Consul servers on loopback."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Iterator
 from io import BytesIO

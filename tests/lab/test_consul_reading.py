@@ -1,7 +1,5 @@
 """Reading real Consul through SSH, on the command line and in the window. The last test takes the servers down."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace

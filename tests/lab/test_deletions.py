@@ -1,7 +1,5 @@
 """No deletion is final, on both kinds of volume. NAS_DELETION_SEED draws other names."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.cluster.side_effects.watch import OUTAGE_CHECK_VARIABLE

@@ -3,8 +3,6 @@
 The events happen to one cluster, in order. The features are judged on the nodes and at the webhook.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`docker …` on a real swarm: its output and exit statuses, and that it never prints a secret."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

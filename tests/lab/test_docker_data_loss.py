@@ -1,7 +1,5 @@
 """No plan deletes a container's data without warning, and converting a container preserves its settings."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Joining, draining and removing a cluster node also updates the swarm and the scaling engine."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

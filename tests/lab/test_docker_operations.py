@@ -1,7 +1,5 @@
 """Jobs, logs, restarts, private images and container shells on a real swarm."""
 
-from __future__ import annotations
-
 import shlex
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Docker plans on a real swarm, end to end, including what they report and leave behind on failure."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The reboot check gives GO only if every task, container and manager would come back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`docker stack …` on a real swarm, including stacks that Docker's own client has changed."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Stacks and services on a real daemon: what is read back matches the Compose file or the form."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from random import Random

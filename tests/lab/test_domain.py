@@ -1,7 +1,5 @@
 """A cluster joins and leaves a real domain, and each fault is named. The tests run in order."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager

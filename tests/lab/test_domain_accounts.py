@@ -1,7 +1,5 @@
 """What the application says about domain accounts agrees with a real client."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -4,8 +4,6 @@ gRPC opens sockets in its own threads, so these tests must run inside the workst
 `test_from_the_workstation` starts a lab and runs the other tests there.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import threading

@@ -1,7 +1,5 @@
 """etcd's probes and the connections between its followers, on the command line."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lab.client_faults import probe_results, status_problems

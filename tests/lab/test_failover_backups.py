@@ -1,7 +1,5 @@
 """Backups and restores of a failover volume, also while it moves. The kernel's RBD client is a stand-in."""
 
-from __future__ import annotations
-
 import json
 import time
 from concurrent.futures import ThreadPoolExecutor

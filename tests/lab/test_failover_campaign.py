@@ -1,7 +1,5 @@
 """Each event of the campaign for failover volumes once, with a stand-in for the kernel's RBD client."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

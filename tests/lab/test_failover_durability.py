@@ -1,7 +1,5 @@
 """What a client was told is done survives the holder of a failover volume, over SMB and NFS."""
 
-from __future__ import annotations
-
 import sys
 from contextlib import ExitStack
 

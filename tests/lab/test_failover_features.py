@@ -1,7 +1,5 @@
 """Recycle bins, usage, permissions and the benchmark for shares on a failover volume. The tests run in order."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Shares move between GlusterFS and a failover volume, and files are imported into one, while its holder fails."""
 
-from __future__ import annotations
-
 import json
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path

@@ -3,8 +3,6 @@
 The clients are Linux's, in a guest. Mounts with different minor versions share neither their caches nor their locks.
 """
 
-from __future__ import annotations
-
 import json
 import struct
 import time

@@ -1,7 +1,5 @@
 """`restore all` takes a share from the backup of one kind of volume onto the other. The RBD client is a stand-in."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lab.backup_commands import distant_schedules, password_option, run_json

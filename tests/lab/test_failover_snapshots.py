@@ -1,7 +1,5 @@
 """Snapshots, Previous Versions and size limits of shares on a failover volume, as smbclient sees them."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -3,8 +3,6 @@
 Ceph, CTDB, Samba and btrfs are real. The kernel's RBD client is a stand-in (scripts/stand_in_rbd.sh).
 """
 
-from __future__ import annotations
-
 import json
 
 import pytest

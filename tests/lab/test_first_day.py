@@ -3,8 +3,6 @@
 The test handles only the hardware and the operating system, and judges by what an SMB client and a mail server see.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A real replica set with one full brick accepts writes only while both other bricks are online."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lab.cluster import Lab

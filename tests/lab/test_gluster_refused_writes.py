@@ -1,7 +1,5 @@
 """Faults that leave every brick process running. A mounted client is the judge of what `status` must say."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """The limit per user, hidden shares and what users see, on both kinds of volume. smbclient is the judge."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

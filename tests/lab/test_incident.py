@@ -1,7 +1,5 @@
 """An incident bundle of a real cluster, saved from the command line, with states and logs but no addresses."""
 
-from __future__ import annotations
-
 import json
 import sys
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Changes through the window and the command line, against upstream Kubernetes in the layout of K3s."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64decode, b64encode
 from collections.abc import Iterator

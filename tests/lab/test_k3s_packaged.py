@@ -1,7 +1,5 @@
 """Objects in the shape of K3s's packaged components, with real Kubernetes, host ports, HAProxy and sudo."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The status, the reboot check and the drain, judged by curl and by what Kubernetes then really does."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Reading upstream Kubernetes in the layout of K3s, through the window and the command line. K3s itself is not run."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

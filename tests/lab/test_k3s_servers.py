@@ -1,7 +1,5 @@
 """Three servers of upstream Kubernetes in the layout of K3s: maintenance, fail-over, and a lost quorum or datastore."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

@@ -3,8 +3,6 @@
 The stand-in checks no token and ignores most settings, so these tests cover the application's side only.
 """
 
-from __future__ import annotations
-
 import hashlib
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Linux's own SMB and NFS clients use the default share and exports, mounted with the printed commands."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

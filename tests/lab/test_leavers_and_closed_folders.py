@@ -1,7 +1,5 @@
 """A namesake inherits nothing, and replaced permissions open no closed folder, on both kinds of volume."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import pytest

@@ -3,8 +3,6 @@
 Only the application changes the cluster. The test handles the hardware and the installation of the operating system.
 """
 
-from __future__ import annotations
-
 import hashlib
 import shutil
 import time

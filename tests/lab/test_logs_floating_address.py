@@ -1,7 +1,5 @@
 """Log collection is verified, and a virtual IP that moves between nodes does not count as drift."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lab.cluster import Lab

@@ -1,7 +1,5 @@
 """Drains that HAProxy forgets in a reload, or hides behind the result of a health check."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lab.cluster import Lab

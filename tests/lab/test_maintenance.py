@@ -4,8 +4,6 @@ The maintenance is then interrupted by a network failure, a killed process and a
 be resumed. It waits while the workstation is offline.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 import time

@@ -1,7 +1,5 @@
 """Read from two unmanaged Prometheus servers, one of which federates the other, including when they fail."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 from typing import Any

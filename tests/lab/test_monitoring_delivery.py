@@ -2,8 +2,6 @@
 outage.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from subprocess import CompletedProcess

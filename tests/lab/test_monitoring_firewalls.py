@@ -1,7 +1,5 @@
 """Mail is set up in the window with the central node behind the real ufw, and the standby behind firewalld."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from functools import partial

@@ -3,8 +3,6 @@
 Each outage lasts five minutes. With NAS_LAB_OUTAGE_SECONDS=0, it ends as soon as its mail has arrived.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The real Alertmanager of Debian 12 and 13 delivers to mocks of the chat services, by severity."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path

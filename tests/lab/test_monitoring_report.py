@@ -1,7 +1,5 @@
 """The weekly report is made from what real nodes publish, and the heartbeat URL is called while Prometheus runs."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """With a standby node, each fault reaches the webhook once, also while the central node is powered off."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.subsystems.monitoring.model import ALERTMANAGER_CONFIG_FILE, RULES_FILE

@@ -1,7 +1,5 @@
 """The service-independent part of the reboot check, with the real systemd, dpkg, ldd and sshd."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.cluster.reboot.next_start import check_next_start

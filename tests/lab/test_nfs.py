@@ -1,7 +1,5 @@
 """NFS exports on a CTDB cluster that was configured by hand, with libnfs as the client."""
 
-from __future__ import annotations
-
 import shlex
 import threading
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """What a Linux kernel's NFS client experiences when nodes fail. The servers run Debian 13; the client is a guest."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """A freshly installed machine (unknown host key, no certificate, glusterd disabled) joins through the command line."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

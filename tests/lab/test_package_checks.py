@@ -1,7 +1,5 @@
 """What the package scripts predict and repair, with the real apt, dpkg and invoke-rc.d of Debian 13."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.cluster.reboot.checks import run_live_checks

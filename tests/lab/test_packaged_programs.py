@@ -3,8 +3,6 @@
 The tests build on each other. Neither program can import from the checkout.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

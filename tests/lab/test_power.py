@@ -1,7 +1,5 @@
 """A cluster with SMB shares is shut down by command and by its UPS, and a client gets all its files back."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

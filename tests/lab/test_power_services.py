@@ -1,7 +1,5 @@
 """Each of the other services comes back from a cluster shutdown as it was."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack

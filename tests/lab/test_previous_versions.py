@@ -1,7 +1,5 @@
 """No earlier version and no bin gives back access that was taken away. PAST_SEED=N draws another order of changes."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """`node may-reboot` on a real cluster, with nodes that would not boot cleanly and with concurrent reboots."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 

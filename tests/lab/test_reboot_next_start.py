@@ -1,7 +1,5 @@
 """`node may-reboot` with real daemons that are healthy now but could not start again."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """Rebuild and replace the nodes of a cluster that was configured by hand. The tests run in order on one lab."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.console.exit_codes import Exit

@@ -1,7 +1,5 @@
 """Rebuild and replace nodes that the setup installed, with a password, firewalls and a storage network."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A rebuild and a replacement that are killed at each step end in the same cluster. The tests run in order."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lab.cluster import Lab

@@ -1,7 +1,5 @@
 """A recording shows the same states at the same times as the live cluster did, played forwards or backwards."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Set up S3 on Ceph 16. The long tests continue with the endpoint of the first."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

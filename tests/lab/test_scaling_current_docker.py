@@ -1,7 +1,5 @@
 """On Docker 26, the engine changes only a service's number of replicas, and reports its own failures."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The engine on a real swarm: installed by its plan, it scales with real load even when its leader's node dies."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The first login and the setup checks on bare Debian 13 machines with real faults."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The setup restricts GlusterFS to the nodes and client networks, and a node that joins later keeps it so."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

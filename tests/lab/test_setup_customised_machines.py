@@ -1,7 +1,5 @@
 """The setup on machines that were cloned, hardened or used for experiments before."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """From bare Debian 13 machines to a share on a failover volume, without GlusterFS. The tests run in order."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

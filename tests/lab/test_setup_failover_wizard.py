@@ -1,7 +1,5 @@
 """From bare Debian 13 machines through the wizard and the window to a share on a failover volume."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 

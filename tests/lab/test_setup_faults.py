@@ -1,7 +1,5 @@
 """The setup names the cause of a fault, and resumes after being killed. The tests run in order on one lab."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

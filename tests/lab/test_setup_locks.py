@@ -1,7 +1,5 @@
 """Two first setups from different workstations exclude each other."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 

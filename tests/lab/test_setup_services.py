@@ -1,7 +1,5 @@
 """A setup with every option, behind firewalls and with a storage network, and then one more node."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -3,8 +3,6 @@
 The nodes have no device-mapper. Their disks are plain, and the lab's stand-in for LVM passes them off as thin.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 

@@ -1,7 +1,5 @@
 """From bare Debian 13 machines and a password to a healthy cluster in the window, and through a power cut."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The small actions on a share, on both kinds of volume. `unit/project/test_share_actions.py` names the other ones."""
 
-from __future__ import annotations
-
 import shlex
 from typing import NamedTuple
 

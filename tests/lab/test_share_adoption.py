@@ -1,7 +1,5 @@
 """Shares and exports that were configured by hand are adopted, and clustered SMB is removed again."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

@@ -1,7 +1,5 @@
 """From a volume to its first share, and the cluster's announcements on the wire."""
 
-from __future__ import annotations
-
 import json
 import socket
 import sys

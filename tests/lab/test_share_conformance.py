@@ -1,7 +1,5 @@
 """Each preset of a share passes the tests of smbtorture that a plain Samba passes, except for the known differences."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 import pytest

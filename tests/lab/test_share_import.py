@@ -1,7 +1,5 @@
 """`share import` from a standalone Samba into clustered shares, judged by Samba's clients."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Imports from a standalone NAS that hangs, restarts, loses packets and changes its files."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

@@ -3,8 +3,6 @@
 Samba tidies up the ACLs that a client sets, so those of Windows are written into the files' attributes.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

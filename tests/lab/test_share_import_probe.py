@@ -1,7 +1,5 @@
 """The test of a source before any plan, against a standalone NAS and with each tool that a node may have."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

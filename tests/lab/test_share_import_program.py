@@ -1,7 +1,5 @@
 """The import program between two standalone servers, with real rsync, sshd and Samba but without GlusterFS."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Imports over SMB between standalone servers. The main cases run with Samba 4.17 and 4.22 on either side."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

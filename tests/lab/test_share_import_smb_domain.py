@@ -3,8 +3,6 @@
 The cluster runs Debian 13, and the sources the host's system. The kernel's RBD client is a stand-in.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """ACLs, as the application and real SMB clients see them."""
 
-from __future__ import annotations
-
 import json
 from concurrent.futures import ThreadPoolExecutor
 from random import Random

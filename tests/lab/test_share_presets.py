@@ -1,7 +1,5 @@
 """The presets of shares, macOS support, encryption, signing, size limits and auditing, with real clients."""
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Reading an idle share node starts none of Samba's tools, and still shows every change at once."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The share benchmark and the workload profiles, and that no setting keeps a change from the other nodes."""
 
-from __future__ import annotations
-
 import json
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """The share benchmark on a cluster that was set up by hand, where CTDB checks the directory of every share."""
 
-from __future__ import annotations
-
 import subprocess
 
 import pytest

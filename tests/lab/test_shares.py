@@ -1,7 +1,5 @@
 """SMB shares, users and sessions on a Samba and CTDB cluster that was configured by hand."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

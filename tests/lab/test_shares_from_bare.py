@@ -1,7 +1,5 @@
 """From bare Debian 13 machines through the window to SMB and NFS clients, and through a power cut of every node."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 

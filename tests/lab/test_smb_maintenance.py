@@ -1,7 +1,5 @@
 """Nodes of a CTDB cluster give up their duties before they go down, and clients lose no acknowledged write."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.lab.cluster import Lab

@@ -1,7 +1,5 @@
 """A NAS with a Samba of its own becomes a CTDB cluster, which loses, reboots, gains and removes nodes."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

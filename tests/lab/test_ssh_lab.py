@@ -1,7 +1,5 @@
 """The SSH client and the sampler against real sshd, sudo and sh, and against failing nodes."""
 
-from __future__ import annotations
-
 import gc
 import threading
 import time

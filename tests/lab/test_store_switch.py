@@ -1,7 +1,5 @@
 """The heartbeat and the scaling engine follow a cluster from etcd to Consul and back."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.cluster.verdict import find_problems

@@ -1,7 +1,5 @@
 """A cluster with a heartbeat and a follower moves from etcd to Consul, and is then administered without etcd."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

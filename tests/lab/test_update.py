@@ -1,7 +1,5 @@
 """One plan brings a cluster up to date that the code of release 1.0.0 has set up on bare machines."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -3,8 +3,6 @@
 The tests build on each other.
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 import pytest

@@ -3,8 +3,6 @@
 Snapshots use the lab's stand-in for LVM. The tests build on each other.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

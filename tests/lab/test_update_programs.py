@@ -1,7 +1,5 @@
 """`cluster upgrade` replaces the programs from before `nascluster_node`, and the work that they have begun goes on."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections import Counter

@@ -4,8 +4,6 @@ The nodes share the host's kernel, so a new kernel is a dummy file, and a wrappe
 Proxmox VE is only a program named `pveversion`, and a distribution with dnf is a node whose apt-get was moved away.
 """
 
-from __future__ import annotations
-
 import json
 import platform
 from typing import Any

@@ -1,7 +1,5 @@
 """Nodes that are set up later, rebuilt, replaced or joined get the UPS configuration of the others."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

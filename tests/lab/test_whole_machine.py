@@ -3,8 +3,6 @@
 Each scenario ends with a boot and equal checksums. They can run one after the other on one cluster.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

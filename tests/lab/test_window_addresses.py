@@ -1,7 +1,5 @@
 """In the window, follow the move of all nodes, one of them also in the storage network."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 The search (Ctrl+K) is tested on the same lab.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Load balancer workflows through the window, against real HAProxy and keepalived."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import numpy as np

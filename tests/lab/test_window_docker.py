@@ -1,7 +1,5 @@
 """Docker workflows through the window against real daemons, from creating the swarm to removing its last service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

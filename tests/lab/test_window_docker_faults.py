@@ -1,7 +1,5 @@
 """Swarm faults through the window: they are reported promptly, unknowns are shown as unknown, and recovery works."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from datetime import datetime

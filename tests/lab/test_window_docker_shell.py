@@ -1,7 +1,5 @@
 """Opening a container shell from the Docker page in a terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

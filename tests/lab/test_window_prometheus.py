@@ -4,8 +4,6 @@ The lab machines have no package source, so the Debian packages are preinstalled
 from its cache.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from base64 import b64encode

@@ -1,7 +1,5 @@
 """Volumes of many types in one pool, and a client that uses all of them while nodes lose power."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor

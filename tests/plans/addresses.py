@@ -1,7 +1,5 @@
 """Example plans that change addresses and names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import IPv4Interface
 

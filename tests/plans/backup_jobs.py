@@ -1,7 +1,5 @@
 """Example plans for backup jobs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

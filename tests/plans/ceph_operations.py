@@ -1,7 +1,5 @@
 """Example plans for Ceph's pools, images, OSDs and flags."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Example plans for S3 users, keys, buckets and expiry rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.plan import Plan

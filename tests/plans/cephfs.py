@@ -1,7 +1,5 @@
 """Example plans for CephFS."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.plan import Plan

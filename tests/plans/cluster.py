@@ -1,7 +1,5 @@
 """Example plans that concern the whole cluster: maintenance, reboot, configuration drift."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """An example of each Docker plan, except those for stacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Example plans of the etcd subsystem: keys, members, node roles, leases and users."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace

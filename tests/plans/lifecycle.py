@@ -1,7 +1,5 @@
 """Example plans that join, drain and remove nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """Example plans for monitoring, scaling and log collection."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Example plans for the snapshots and size limits of shares on failover volumes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """An example of each plan for Docker stacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Load balancer states that each have exactly one problem."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.subsystems.balancer.following.model import ServiceFollower

@@ -1,7 +1,5 @@
 """The causes that Ceph's diagnosis finds for a pool that does not respond."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

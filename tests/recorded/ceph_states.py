@@ -1,7 +1,5 @@
 """Handmade states of a Ceph cluster on three nodes, healthy and with each kind of problem."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.profile import CephProfile

@@ -5,8 +5,6 @@ Prints one line per recording: its name, a tab, and `ok`, `error: CLASS: MESSAGE
 compare against; review the diff before committing it.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import sys

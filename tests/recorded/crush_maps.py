@@ -1,7 +1,5 @@
 """Handmade CRUSH maps, as the source that `crushtool` compiles and as the answers that Ceph gives for them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Sample clusters with services that run but are not checked."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Docker states that each have exactly one problem."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,13 +1,12 @@
 """Generate an example value for any annotated type, up to a complete cluster state."""
 
-from __future__ import annotations
-
 import collections.abc as abc
 import dataclasses
 import inspect
 import sys
 import types
 import typing
+from annotationlib import Format
 from enum import Enum
 from functools import cache
 from pathlib import Path
@@ -107,7 +106,7 @@ def _named_after_key(key: Any, value: Any) -> Any:
 
 @cache
 def _parameters(kind: Any) -> tuple[inspect.Parameter, ...]:
-    return tuple(inspect.signature(kind).parameters.values())
+    return tuple(inspect.signature(kind, annotation_format=Format.FORWARDREF).parameters.values())
 
 
 @cache

@@ -1,7 +1,5 @@
 """Fake nodes that answer gluster commands from a script and record what was run."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterator
 from pathlib import Path

@@ -10,8 +10,6 @@ NAME.xml or NAME.out holds a command's output, INDEX.tsv lists the commands, and
     … the rest of the file
 """
 
-from __future__ import annotations
-
 import csv
 import shlex
 from collections.abc import Iterator

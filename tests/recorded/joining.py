@@ -1,7 +1,5 @@
 """A machine that can join a two-node cluster. Each test overrides the facts that it is about."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.membership.join.checks import run_checks
 from nasclustergui.cluster.membership.join.model import JoinFacts, JoinReport
 from nasclustergui.core.disks import Disk

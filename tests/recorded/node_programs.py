@@ -3,8 +3,6 @@
 It never changes the digest of a version that is already listed.
 """
 
-from __future__ import annotations
-
 import json
 from hashlib import sha256
 from pathlib import Path

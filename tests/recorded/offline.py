@@ -5,8 +5,6 @@ Such functions are recognized only by their `job` parameter, so they can move or
 this module.
 """
 
-from __future__ import annotations
-
 import functools
 import importlib
 import importlib.util
@@ -15,6 +13,7 @@ import itertools
 import json
 import socket
 import sys
+from annotationlib import Format, get_annotations
 from argparse import Namespace
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext, redirect_stderr, redirect_stdout
@@ -142,7 +141,7 @@ class Offline:
             if value is OPENED:
                 patch.setattr(holder, name, self._opened)
             elif isinstance(value, FunctionType) and name not in NO_READERS and _is_reader(value):
-                if self._generates_backup_jobs or value.__annotations__.get("job") != "BackupJob":
+                if self._generates_backup_jobs or _annotations(value).get("job") != "BackupJob":
                     patch.setattr(holder, name, self._fake_reader(value))
             elif inspect.isclass(value) and value.__module__ == getattr(holder, "__name__", "") and value not in REAL:
                 self._patch_readers(value, patch)
@@ -156,7 +155,7 @@ class Offline:
             kind = hints(real)["return"]
             # A generic function returns what its parser argument does; without one, it only delegates.
             if _is_generic(kind):
-                parser = next((f for f in given if isinstance(f, FunctionType) and "return" in f.__annotations__), None)
+                parser = next((f for f in given if isinstance(f, FunctionType) and "return" in _annotations(f)), None)
                 if parser is None:
                     return real(*given, **named)
                 kind = _substitute(kind, hints(parser)["return"])
@@ -214,7 +213,11 @@ def _command_line_modules() -> Iterator[str]:
 def _is_reader(function: FunctionType) -> bool:
     words = function.__module__.split(".")
     ours = words[0] == PACKAGE and not {"cli", "console"} & set(words)
-    return ours and function not in COMBINING and "job" in inspect.signature(function).parameters
+    return ours and function not in COMBINING and "job" in _annotations(function)
+
+
+def _annotations(function: FunctionType) -> dict[str, str]:
+    return get_annotations(function, format=Format.STRING)
 
 
 def _is_generic(kind: Any) -> bool:

@@ -1,7 +1,5 @@
 """Formats a plan as the JSON text that scripts and the audit log receive."""
 
-from __future__ import annotations
-
 import json
 
 from nasclustergui.core.plan import Plan

@@ -1,7 +1,5 @@
 """Concise factories for peers, volumes and pool states in tests."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any

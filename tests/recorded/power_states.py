@@ -1,7 +1,5 @@
 """Sample clusters before a shutdown, after one, and with a UPS."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

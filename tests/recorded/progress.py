@@ -10,8 +10,6 @@ Each file is a JSON object with these keys:
              {"at": seconds, "nodes": [[id, name, files, bytes, lookups, failures, skipped, state, seconds], ...]}
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from pathlib import Path

@@ -15,8 +15,6 @@
 a new command's line by hand, with {} as its value.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re

@@ -1,7 +1,5 @@
 """Derives cluster states from an existing one."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Cluster states with one fault each, which together trigger every problem that the application can report."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from dataclasses import replace

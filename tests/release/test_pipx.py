@@ -1,7 +1,5 @@
 """`pipx install` works without the lock file, at both ends of the allowed Pythons and dependencies."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

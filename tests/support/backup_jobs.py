@@ -1,7 +1,5 @@
 """States of backup jobs: a nightly job on node1 and node2, and what can go wrong with it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Sample load balancer states for GUI tests."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from unittest.mock import Mock, patch
 

@@ -1,7 +1,5 @@
 """Lines of Samba's log, and nodes that answer searches in the change log."""
 
-from __future__ import annotations
-
 import json
 import time
 from typing import Any

@@ -1,7 +1,5 @@
 """A sample cluster: seven nodes in three racks, one of them unreachable and one with a failed brick."""
 
-from __future__ import annotations
-
 import math
 import time
 from dataclasses import replace

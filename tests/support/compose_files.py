@@ -1,7 +1,5 @@
 """Sample Compose files, one for each common style. `SIBLING_FILES` holds the other files in their folder."""
 
-from __future__ import annotations
-
 SIBLING_FILES = {
     ".env": b"TAG=1\nexport DATA=\"/data/shop\"  # on each node\nUNUSED='a b'\n",
     "web.env": b"# of the shop\r\nMODE=live\r\n  LEVEL=3\r\nHOME_PAGE\r\n",

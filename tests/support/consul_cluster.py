@@ -1,7 +1,5 @@
 """Runs real Consul servers as plain processes on loopback, in a temporary directory."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

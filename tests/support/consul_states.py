@@ -1,7 +1,5 @@
 """States of a Consul datacenter with three servers and a client, healthy and with faults."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A cluster of in-process SSH servers on loopback addresses, whose nodes list each other as GlusterFS peers."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.cluster.discovery import crawl

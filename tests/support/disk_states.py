@@ -1,7 +1,5 @@
 """A volume with a failed disk, for the disk replacement tests."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.subsystems.gluster.disk_replacement.model import (

@@ -1,7 +1,5 @@
 """Helpers that build service specs for tests, either explicitly or at random."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from random import Random
 

@@ -3,8 +3,6 @@
 `busy()` has something of every kind. The others are derived from it with `replace` or `with_service_changes`.
 """
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Runs real etcd processes with TLS on loopback, in a temporary directory."""
 
-from __future__ import annotations
-
 import functools
 import os
 import shutil

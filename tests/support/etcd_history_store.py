@@ -1,7 +1,5 @@
 """An in-memory etcd with full revision history, for tests of history, comparison, import and deletion."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """An in-memory replacement for the etcd client, sufficient for locks and leases."""
 
-from __future__ import annotations
-
 import itertools
 import threading
 import time

@@ -1,7 +1,5 @@
 """A proxy in front of a real etcd that denies the calls that newer etcd releases deny, and passes on all others."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An in-memory replacement for the etcd client that answers range reads with real protobuf messages."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

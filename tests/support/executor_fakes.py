@@ -1,7 +1,5 @@
 """A fake driver, a fake audit log and small plans for executor tests."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 

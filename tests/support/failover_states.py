@@ -1,7 +1,5 @@
 """The small office with the failover volume "fast" on node2, healthy and with each kind of fault."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from ipaddress import IPv4Interface
 from typing import Any

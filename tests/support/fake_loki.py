@@ -3,8 +3,6 @@
 It supports only the LogQL that the application generates: label selectors, line filters and label filters.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import threading

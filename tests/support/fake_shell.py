@@ -1,7 +1,5 @@
 """A fake shell for terminal tests: the test supplies its output, and its input is recorded."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable

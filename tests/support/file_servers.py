@@ -1,7 +1,5 @@
 """An office's file server on three nodes, with probes: healthy, and with one node unplugged."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.clock import wall_time

@@ -1,7 +1,5 @@
 """Tests single GlusterFS checks in the form that a plan stores."""
 
-from __future__ import annotations
-
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.subsystems.gluster.drivers import CHECK_TABLE

@@ -1,7 +1,5 @@
 """A replicated volume for the heal tests."""
 
-from __future__ import annotations
-
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
 
 NODES = ("node1", "node2", "node3")

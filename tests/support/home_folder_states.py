@@ -1,7 +1,5 @@
 """Offices whose share "home" has a limit per user."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

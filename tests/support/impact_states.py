@@ -1,7 +1,5 @@
 """Cluster states for failure impact tests. They are freshly read, with all nodes online unless specified."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Collection, Mapping
 from dataclasses import replace

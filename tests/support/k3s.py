@@ -1,7 +1,5 @@
 """States of K3s clusters for tests: built ones, and one recorded from upstream Kubernetes in the lab."""
 
-from __future__ import annotations
-
 import json
 import time
 from base64 import b64encode

@@ -1,7 +1,5 @@
 """Clusters of any size, with racks, replicated volumes and etcd."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection
 

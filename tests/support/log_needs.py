@@ -1,7 +1,5 @@
 """The needs of the log collection for a given state."""
 
-from __future__ import annotations
-
 from unittest.mock import MagicMock, patch
 
 from nasclustergui.core.job import Job

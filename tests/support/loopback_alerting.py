@@ -1,7 +1,5 @@
 """The real Prometheus and Alertmanager on the loopback interface, and servers that receive their notifications."""
 
-from __future__ import annotations
-
 import email.policy
 import json
 import socket

@@ -1,7 +1,5 @@
 """A mock S3 server on loopback, with as much of the protocol as restic uses. It can refuse or cut off downloads."""
 
-from __future__ import annotations
-
 import socket
 import struct
 import threading

@@ -1,7 +1,5 @@
 """Sample monitoring states: a healthy one, and one for each kind of problem."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from typing import Any

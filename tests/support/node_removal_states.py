@@ -1,7 +1,5 @@
 """A node that is about to leave a pool of five: node3, with one brick of a replica 3 volume."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Imports the Python scripts that run on the nodes, and logs them in to a Consul on loopback."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager

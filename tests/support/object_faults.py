@@ -1,7 +1,5 @@
 """Clusters with a fault, and the objects that it affects. These are found by name, not by the application's rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import cache

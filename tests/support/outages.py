@@ -1,7 +1,5 @@
 """Cluster states in which nodes have lost power."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.remote.ssh.link import LinkState

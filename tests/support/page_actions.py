@@ -1,7 +1,5 @@
 """Run an action ID on a page that is not in a window."""
 
-from __future__ import annotations
-
 from nasclustergui.core.objects import parse_open_row_action_id
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.pages.row_details import RowDetails

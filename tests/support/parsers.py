@@ -1,7 +1,5 @@
 """Argument parsers that tests share, because building one takes far longer than parsing a command."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser
 from collections.abc import Callable
 from functools import cache

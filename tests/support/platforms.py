@@ -1,7 +1,5 @@
 """Marks and checks for tests that depend on the workstation's operating system."""
 
-from __future__ import annotations
-
 import ctypes
 import os
 import re

@@ -1,7 +1,5 @@
 """Endpoints with results, for the tests of everything that shows them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.clock import wall_time

@@ -1,7 +1,5 @@
 """Three real etcd members or Consul servers on loopback, with the same controls."""
 
-from __future__ import annotations
-
 import io
 import shutil
 import subprocess

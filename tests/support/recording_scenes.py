@@ -1,7 +1,5 @@
 """A 30-minute recording in which a brick fails after 10 minutes and recovers after 20."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from dataclasses import replace

@@ -3,8 +3,6 @@
 A button that is not listed here must open a finished plan in the window; tests/gui/test_problem_buttons.py checks that.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any

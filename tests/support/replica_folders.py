@@ -1,7 +1,5 @@
 """Run the nodes' verification on plain folders that stand in for bricks. Nothing heals them."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

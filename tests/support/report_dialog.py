@@ -1,7 +1,5 @@
 """The dialog of the weekly report, with the report of a small office."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from unittest.mock import Mock
 

@@ -1,7 +1,5 @@
 """Sample scaling states."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Choose a search item on a page that has no main window around it."""
 
-from __future__ import annotations
-
 from nasclustergui.core.search import SearchItem
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.search.action_launcher import ActionLauncher

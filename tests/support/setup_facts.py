@@ -1,7 +1,5 @@
 """The facts of freshly installed machines, and of machines that the setup has completed."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from ipaddress import IPv4Interface
 from typing import Any

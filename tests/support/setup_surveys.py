@@ -1,7 +1,5 @@
 """A cluster description, and surveys of machines that pass all setup checks."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The office while its share "sales" moves to the failover volume "fast"."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.subsystems.share.model import ShareState

@@ -1,7 +1,5 @@
 """A cluster whose share "team" is on the GlusterFS volume "data", which a job backs up."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """States of a small office's shares, healthy and with each kind of fault."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

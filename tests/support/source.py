@@ -3,8 +3,6 @@
 Parsing takes several seconds, so those tests belong in `tests/unit/project`, where they share a process.
 """
 
-from __future__ import annotations
-
 import ast
 import gc
 from collections.abc import Sequence

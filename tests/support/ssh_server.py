@@ -1,7 +1,5 @@
 """An in-process SSH server with a few fake commands, for testing the client."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import socket

@@ -1,7 +1,5 @@
 """Helpers for stack tests: read a stack from strings, and build a swarm that runs it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Helpers for the menus and the volume summary of the GlusterFS page."""
 
-from __future__ import annotations
-
 from PySide6.QtGui import QAction
 from PySide6.QtWidgets import QMenu
 

@@ -1,7 +1,5 @@
 """A sample pool with five volumes, of which one is degraded, one is rebalancing and one is healing."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.disks import Disk

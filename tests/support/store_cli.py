@@ -1,7 +1,5 @@
 """Runs the command line against a real Consul, and optionally etcd, on loopback. SSH is left out."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The office of `failover_states`, whose share "projects" has snapshots, a schedule and a size limit."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

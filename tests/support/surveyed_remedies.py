@@ -3,8 +3,6 @@
 Each survey takes what it can from the state that raised the problem, and finds the nodes sound otherwise.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial

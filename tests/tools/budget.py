@@ -1,7 +1,5 @@
 """Choose and order the parts with which CI fills its time after `./run test`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from hashlib import sha256
 

@@ -4,8 +4,6 @@
 language. CI runs `problems`.
 """
 
-from __future__ import annotations
-
 import ast
 import io
 import re

@@ -1,7 +1,5 @@
 """What Git knows about the checkout under test."""
 
-from __future__ import annotations
-
 import hashlib
 import subprocess
 from dataclasses import dataclass

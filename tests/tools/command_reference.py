@@ -1,7 +1,5 @@
 """Generate the manual's command reference from the argument parser. `./run texts` runs this."""
 
-from __future__ import annotations
-
 import argparse
 import re
 from collections.abc import Iterable, Iterator

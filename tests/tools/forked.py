@@ -3,8 +3,6 @@
 The unit and GUI tests and each lab's first CLI call still start from scratch, so import order bugs are still found.
 """
 
-from __future__ import annotations
-
 import atexit
 import multiprocessing
 import os

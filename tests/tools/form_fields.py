@@ -1,7 +1,5 @@
 """Collect the labels of each form's fields in resources/form_fields.json, so that Ctrl+K need not build the forms."""
 
-from __future__ import annotations
-
 import ast
 import json
 from collections.abc import Iterator

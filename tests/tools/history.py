@@ -3,8 +3,6 @@
 `python -m tests.tools.history` copies the durations to tests/durations.json, which serves parts that have not run here.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import time

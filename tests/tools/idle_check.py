@@ -1,7 +1,5 @@
 """Decide whether the machine can run one more test part. Many parts spend most of their time waiting for a service."""
 
-from __future__ import annotations
-
 import time
 from typing import Any
 

@@ -4,8 +4,6 @@ Run `python -m tests.tools.installer_check [--all]`. It exits with 77 if it cann
 images for macOS, which checks them. tests/windows builds and runs the installers for Windows.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import sys

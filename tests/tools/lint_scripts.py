@@ -4,8 +4,6 @@ Without arguments, all scripts in resources/ are checked. A shell script is POSI
 `# shellcheck shell=bash` directive says otherwise. Warnings and errors count; remarks on style do not.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

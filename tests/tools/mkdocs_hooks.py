@@ -1,7 +1,5 @@
 """MkDocs hooks that give headings the same anchors as on GitHub, so that links work in both places."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

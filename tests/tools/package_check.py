@@ -5,8 +5,6 @@ Run `python -m tests.tools.package_check [--upgrade | --all]` on a display. It e
 portable file and the .rpm, all compressed as for a release.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

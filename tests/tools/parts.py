@@ -1,7 +1,5 @@
 """The parts of `./run test`: what each runs, and in which tier. See docs/testing.md."""
 
-from __future__ import annotations
-
 import importlib.util
 import os
 import sys

@@ -1,7 +1,5 @@
 """Say how many test parts are done, and estimate the time left."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Mapping

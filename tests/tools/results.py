@@ -1,7 +1,5 @@
 """Count the results of a test part, so that no failure looks like a pass."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from pathlib import Path
 from xml.etree import ElementTree

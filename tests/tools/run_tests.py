@@ -9,8 +9,6 @@ all                everything, including the long scenarios
 PART…              these parts with their long tests, such as unit, lab/shares or 'lab/backup_*'
 """
 
-from __future__ import annotations
-
 import argparse
 import math
 import os

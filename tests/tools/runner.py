@@ -3,8 +3,6 @@
 A part's output is shown when it ends, or live if it is the only one.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

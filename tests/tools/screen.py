@@ -3,8 +3,6 @@
 xvfb-run is not used because it leaks its Xvfb on Ctrl-C, and two instances may pick the same display number.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

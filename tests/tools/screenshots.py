@@ -3,8 +3,6 @@
 Most come from the demo recording (`tests/demo/scenes.py`). GUI tests save those of states that the demo does not have.
 """
 
-from __future__ import annotations
-
 import argparse
 import shutil
 import sys

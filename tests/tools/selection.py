@@ -1,7 +1,5 @@
 """Choose test parts by tier, name, changed files and shard."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Reduce the pictures in docs/images to 256 colours, because the packages include them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Find and remove labs left behind by a crashed test run or tour. A lab's name contains its creator's PID."""
 
-from __future__ import annotations
-
 import os
 import re
 

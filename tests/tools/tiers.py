@@ -1,7 +1,5 @@
 """The tiers of `./run test`, and what a test file declares about its own."""
 
-from __future__ import annotations
-
 import ast
 import re
 from dataclasses import dataclass

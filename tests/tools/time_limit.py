@@ -1,7 +1,5 @@
 """How many parts a run starts, until when, and when it stops them. Deadlines are monotonic times."""
 
-from __future__ import annotations
-
 import math
 import time
 

@@ -1,7 +1,5 @@
 """The tour guide, which prints a caption and takes a screenshot at each station."""
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Callable

@@ -4,8 +4,6 @@ It starts its own lab and virtual display, operates the application like a user,
 screenshot in tests/output/tour for each station.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import shutil

@@ -1,7 +1,5 @@
 """The stations of the tour in order: from a cluster with one share through failures and recovery."""
 
-from __future__ import annotations
-
 import math
 
 from nasclustergui.core.events import Severity

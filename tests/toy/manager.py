@@ -1,7 +1,5 @@
 """Talks to the service: here it only remembers, a real one asks `cluster.nodes`."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
 from nasclustergui.subsystem import Cluster, Manager

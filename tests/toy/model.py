@@ -1,7 +1,5 @@
 """What there is to know of the bells: which nodes have one, and whether it rings."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """The page of the bells."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import NasError
 from nasclustergui.session.session import Session
 from nasclustergui.ui.cell import Cell, Row

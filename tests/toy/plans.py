@@ -1,7 +1,5 @@
 """Changes. Pure: from a State to a Plan."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Meaning, Plan, Step

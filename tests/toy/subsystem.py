@@ -1,7 +1,5 @@
 """What the bells tell the rest of the program."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from nasclustergui.core.events import Action, Event, Problem, Severity

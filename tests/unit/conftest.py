@@ -1,7 +1,5 @@
 """Shared settings of the unit tests."""
 
-from __future__ import annotations
-
 import gc
 
 from hypothesis import HealthCheck, settings

@@ -1,7 +1,5 @@
 """The flags of `Subsystem` follow from its hooks."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.registry import subsystems

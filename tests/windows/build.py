@@ -1,7 +1,5 @@
 """Build what runs under Wine: the installers, and a Python with the test tools."""
 
-from __future__ import annotations
-
 import hashlib
 import shutil
 import subprocess

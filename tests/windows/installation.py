@@ -1,7 +1,5 @@
 """The application as one of the installers puts it on a Wine machine."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager

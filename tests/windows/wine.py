@@ -1,7 +1,5 @@
 """A Windows workstation for tests: Wine 10 from Debian 13, in its own namespaces."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

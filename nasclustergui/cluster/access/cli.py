@@ -1,7 +1,5 @@
 """The `access` command."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """The tables of grants and ports, shared by the window and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.access.ports import Encryption, ListeningPort, PortAudience
 from nasclustergui.core.access.model import Grant, PrincipalKind, Resource
 from nasclustergui.core.access.texts import (

@@ -1,7 +1,5 @@
 """The Access page. Every window has it, so its tables are imported and built only when they are shown."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING
 

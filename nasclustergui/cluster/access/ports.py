@@ -1,7 +1,5 @@
 """Who may use each listening port, and whether it is encrypted, as far as the services' settings tell."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum

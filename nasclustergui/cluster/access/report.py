@@ -1,7 +1,5 @@
 """The grants of all subsystems, and what the list may lack."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.access.model import Grant, PrincipalKind, with_node_names

@@ -1,7 +1,5 @@
 """Read the sockets on which the nodes listen. Nothing connects to them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

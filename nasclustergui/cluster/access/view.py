@@ -1,7 +1,5 @@
 """The tables of the Access page. Their rows are built in a worker thread, and only while they are visible."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 

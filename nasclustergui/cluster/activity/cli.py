@@ -1,7 +1,5 @@
 """The `node activity` command."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

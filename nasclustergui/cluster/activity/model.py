@@ -1,7 +1,5 @@
 """What keeps the nodes busy."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

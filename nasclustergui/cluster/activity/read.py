@@ -1,7 +1,5 @@
 """Measure the activity of all nodes at the same time."""
 
-from __future__ import annotations
-
 import json
 from functools import partial
 

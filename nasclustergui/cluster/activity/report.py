@@ -1,7 +1,5 @@
 """Combine a measurement with the cluster's background work, for the window and the command line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, zip_longest

@@ -1,7 +1,5 @@
 """The tab "Why is it slow?" of the Nodes page."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.activity.model import Measurement
 from nasclustergui.cluster.activity.read import measure_activity
 from nasclustergui.cluster.activity.report import activity_columns, busiest_activities, summary_sentences

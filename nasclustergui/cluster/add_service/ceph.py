@@ -1,7 +1,5 @@
 """Add Ceph: monitors and managers on the first selected nodes, and the packages and configuration on all of them."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.add_service.installer import ServiceInstaller
 from nasclustergui.cluster.add_service.model import ServiceFacts
 from nasclustergui.core.i18n import N_

@@ -1,7 +1,5 @@
 """The dialog for choosing a service and the nodes to install it on."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from PySide6.QtCore import QSize

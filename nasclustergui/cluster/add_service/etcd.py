@@ -1,7 +1,5 @@
 """Add etcd: the selected nodes become its members, and every node gets a certificate and a heartbeat."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NoReturn
 

@@ -1,7 +1,5 @@
 """Handle the action "service.install:SERVICE" or "service.install:SERVICE/NODE", on whichever page it is triggered."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.session.session import Session

@@ -1,7 +1,5 @@
 """Lead to the setup of a service, by way of whatever it needs first."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtCore import Signal

@@ -1,7 +1,5 @@
 """The base class for services that can be added to a cluster."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.add_service.model import ServiceFacts, ServiceNodeFacts
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job

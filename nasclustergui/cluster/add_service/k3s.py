@@ -1,7 +1,5 @@
 """Add K3s: the first selected node becomes the server unless the cluster has one, and the others join as agents."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.cluster.add_service.installer import ServiceInstaller

@@ -1,7 +1,5 @@
 """The facts from which the installation of a service is planned."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -3,8 +3,6 @@
 “Add service” and the search (Ctrl+K) both list these offers. No I/O.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """Plan the installation of a service: packages, firewall, then the service's own steps."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import ip_address
 

@@ -1,7 +1,5 @@
 """The dialog that lists what a service needs first."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtWidgets import QLayout, QWidget

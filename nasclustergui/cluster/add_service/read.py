@@ -1,7 +1,5 @@
 """Read what the nodes already have of a service."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """What the search (Ctrl+K) finds of the services that a cluster lacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.cluster.add_service.offers import OFFERS, missing_offers

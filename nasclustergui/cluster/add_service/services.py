@@ -1,7 +1,5 @@
 """The services that can be added. Each needs a `ServiceInstaller` and an entry in INSTALLERS."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.add_service.ceph import CephInstaller
 from nasclustergui.cluster.add_service.etcd import EtcdInstaller
 from nasclustergui.cluster.add_service.installer import ServiceInstaller, start_steps

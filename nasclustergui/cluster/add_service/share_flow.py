@@ -1,7 +1,5 @@
 """Lead from a volume to a new share on it, by way of the setup of Samba and NFS if that is needed."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING
 

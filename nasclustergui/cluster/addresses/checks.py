@@ -1,7 +1,5 @@
 """The postconditions of a change of addresses or of a name."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from dataclasses import dataclass
 

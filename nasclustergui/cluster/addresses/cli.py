@@ -1,7 +1,5 @@
 """Handlers for `node change-address` and `node rename`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The dialogs that ask for new addresses or a new name."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QSize

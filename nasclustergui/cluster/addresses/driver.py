@@ -1,7 +1,5 @@
 """Connect to a node at its new address."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import HostKeyUnknown
 from nasclustergui.core.job import Job

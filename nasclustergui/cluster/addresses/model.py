@@ -1,7 +1,5 @@
 """What was read for a change of addresses or of a name."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The plans that change the addresses or the name of nodes. No I/O. See docs/design/addresses.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import chain
 

@@ -1,7 +1,5 @@
 """Read what a change of addresses or of a name involves. Changes nothing, not even the known hosts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import closing
 from functools import partial

@@ -1,7 +1,5 @@
 """Refuse a change of address or name that could not finish. No I/O."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Handlers for `cluster authorize-key`, `update-profile`, `publish-nodes` and the steps that exported scripts call."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 from pathlib import Path

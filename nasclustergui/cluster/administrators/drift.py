@@ -1,7 +1,5 @@
 """Drift in the administrators' SSH keys, and between this workstation's profile and the cluster's node list."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The notice that this workstation's profile is older than the cluster's node list. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """Which SSH keys a node lacks of those that the other nodes accept, and the steps that add them. No I/O."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field

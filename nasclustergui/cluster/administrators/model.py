@@ -1,7 +1,5 @@
 """The administrators' part in the plans for new nodes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.plan import Consequence, Step

@@ -1,7 +1,5 @@
 """The plans that bring this workstation's profile up to date, and that write the node list. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

@@ -1,7 +1,5 @@
 """Read the nodes' authorised keys, and what this workstation has missed of the node list. Runs in worker threads."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

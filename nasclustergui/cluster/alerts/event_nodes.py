@@ -1,7 +1,5 @@
 """Find the nodes that an event is about."""
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.events import Event

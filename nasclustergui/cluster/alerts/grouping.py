@@ -1,7 +1,5 @@
 """Group problems into alerts: one for each cause, together with its consequences."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 

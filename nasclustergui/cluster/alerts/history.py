@@ -1,7 +1,5 @@
 """The whole timeline of a cluster: live events, stored ones, and those from the audit log, journals and services."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """Group related events into incidents, and fold events that repeat."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace

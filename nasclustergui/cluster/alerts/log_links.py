@@ -3,8 +3,6 @@
 A "command" here is an action string for the window, such as "logs.at:TIME:NODES", not a shell command.
 """
 
-from __future__ import annotations
-
 from nasclustergui.registry import subsystems
 from nasclustergui.session.state import ClusterState
 

@@ -1,7 +1,5 @@
 """The Alerts page: the current alerts with their consequences, and the rules, silences and receivers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any

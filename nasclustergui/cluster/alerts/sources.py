@@ -1,7 +1,5 @@
 """Read past events from where they are kept: this workstation, the nodes' journals and the services."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path

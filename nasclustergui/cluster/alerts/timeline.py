@@ -1,7 +1,5 @@
 """Combine the events of several sources into one timeline, and find the periods that nobody watched."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple

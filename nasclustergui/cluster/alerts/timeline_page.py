@@ -1,7 +1,5 @@
 """The Timeline page: past events, grouped into incidents, with filters."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Sequence
 from itertools import islice

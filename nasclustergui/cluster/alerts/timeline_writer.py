@@ -4,8 +4,6 @@ A segment is one file: an uninterrupted period in which the window was open, wit
 grows.
 """
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterable
 from functools import partial

@@ -1,7 +1,5 @@
 """Can people work? Only a current probe shows that a share works, but a rule can also show that it does not."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Is data at risk? The worst that is known of damage and copies, followed by what the backups lack."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """The answers. The values of the enums appear in JSON output."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Derive the three answers from the cluster's state and its overall status. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The Audit log page: a table of changes, newest first, and the commands and undo plan of the selected one."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

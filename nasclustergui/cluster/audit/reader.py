@@ -1,7 +1,5 @@
 """Read the audit log in worker threads: the newest changes first, then all of them, then verify its integrity."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The commands `cluster backup` and `cluster restore`."""
 
-from __future__ import annotations
-
 import os
 from argparse import Namespace
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Runs the steps of a backup or restore that happen on this workstation."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

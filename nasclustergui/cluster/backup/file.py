@@ -1,7 +1,5 @@
 """The encrypted backup file. docs/design/cluster-backup.md describes its layout."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Opens the backup dialog, and keeps the Overview's reminder up to date (Qt)."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtCore import Signal

@@ -1,7 +1,5 @@
 """The content of a backup. The field names are stored, and a new field needs a default."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """The plans that write a backup, and that restore files from it on this workstation. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Read all that goes into a backup. Nothing is changed. Call it in a worker thread."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Whether this workstation knows of a current backup. That never affects the cluster's status."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass, replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The services that a cluster's subsystems declare for a backup."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.power.ups.backup import ups_backup_service
 from nasclustergui.cluster.setup.checks.ownership import OWNER_FILE
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The sessions whose plan only writes files on this workstation. Call their methods in a worker thread."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from dataclasses import replace

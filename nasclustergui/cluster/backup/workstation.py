@@ -1,7 +1,5 @@
 """Collect this workstation's files for a backup, and work out where they belong on another one."""
 
-from __future__ import annotations
-
 import json
 import os
 from base64 import b64decode, b64encode

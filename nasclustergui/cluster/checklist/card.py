@@ -1,7 +1,5 @@
 """The card that shows the checklist."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtCore import Signal

@@ -1,7 +1,5 @@
 """Keep the checklist up to date. It reads its evidence only while it is wanted and the Overview is shown."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtCore import QObject, Signal

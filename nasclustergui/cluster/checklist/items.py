@@ -1,7 +1,5 @@
 """Derive the checklist from the cluster's state and the evidence. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

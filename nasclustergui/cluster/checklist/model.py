@@ -1,7 +1,5 @@
 """The items of the checklist, and the evidence that is not part of the cluster's state."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from enum import StrEnum
 

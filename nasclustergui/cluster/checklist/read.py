@@ -1,7 +1,5 @@
 """Read the checklist's evidence. Call it in a worker thread."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Whether this workstation hides a cluster's checklist, because it was dismissed or completed."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from nasclustergui.local.files import read_limited, save_text

@@ -1,7 +1,5 @@
 """Read and edit the authorized_keys files of a node."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode, b64encode
 from collections.abc import Iterable

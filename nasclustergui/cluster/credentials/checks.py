@@ -1,7 +1,5 @@
 """The preconditions and postconditions of a replacement. Keys and certificates are tried on new connections."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The command `cluster replace-credentials`, and its single steps, which exported scripts call."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """What a replacement changes, and what it leaves to the administrator."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from pathlib import Path
 

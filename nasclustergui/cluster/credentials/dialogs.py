@@ -1,7 +1,5 @@
 """The dialog that selects the credentials to replace (Qt)."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QWidget
 

@@ -1,7 +1,5 @@
 """Runs the steps of a replacement. Keys are created while a step runs, so no plan or log contains one."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Opens the dialog that replaces the credentials (Qt)."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from PySide6.QtWidgets import QWidget

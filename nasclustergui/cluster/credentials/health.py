@@ -1,7 +1,5 @@
 """The problem of an unfinished replacement of the credentials, and advice for those whom one locks out. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

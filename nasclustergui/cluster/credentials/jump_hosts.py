@@ -1,7 +1,5 @@
 """The hosts on the way to the nodes, which may depend on the old key."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What is known of a cluster's credentials, and the administrator's choices."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

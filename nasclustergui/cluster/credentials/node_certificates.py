@@ -1,7 +1,5 @@
 """Read and replace what a node has from the CA."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Iterator, Mapping
 from dataclasses import replace

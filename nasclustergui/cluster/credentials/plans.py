@@ -1,7 +1,5 @@
 """The plan that replaces the SSH key and the CA. Nothing old is removed before its successor was seen to work."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Iterator
 

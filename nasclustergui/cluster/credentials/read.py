@@ -1,7 +1,5 @@
 """Read which credentials the nodes accept. Runs in worker threads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import partial

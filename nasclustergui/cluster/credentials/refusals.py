@@ -1,7 +1,5 @@
 """Why a replacement could not finish, or would lock the administrator out. All functions raise InvalidInput."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from nasclustergui.cluster.credentials.checks import missing_members_text

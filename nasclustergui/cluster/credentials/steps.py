@@ -1,7 +1,5 @@
 """The steps of a replacement. Their preconditions enforce the order, also for an exported script."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.cluster.credentials import checks

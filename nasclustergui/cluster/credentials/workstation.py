@@ -1,7 +1,5 @@
 """This workstation's files during a replacement. At every moment, the profile names files that work together."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Parse the address of a node in the forms in which people type and paste it."""
 
-from __future__ import annotations
-
 import getopt
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Discover a cluster's machines by starting from the known ones and asking their services for other members."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace

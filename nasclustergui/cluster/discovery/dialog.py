@@ -3,8 +3,6 @@
 An unchecked service, or "gap", is a cluster daemon that runs on a node but whose health the application cannot check.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QSize

@@ -1,7 +1,5 @@
 """Give a discovered profile the TLS files for etcd. A node's private key is never copied."""
 
-from __future__ import annotations
-
 import os
 from contextlib import closing
 from dataclasses import dataclass, replace

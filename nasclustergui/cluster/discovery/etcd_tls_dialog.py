@@ -1,7 +1,5 @@
 """The dialog that finishes the connection to an etcd with TLS. It changes only the profile."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QWidget
 

@@ -4,8 +4,6 @@ A gap is a service on a node, or a member of a service, that the application doe
 answer that a node can be rebooted.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Any

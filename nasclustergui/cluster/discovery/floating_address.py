@@ -1,7 +1,5 @@
 """Recognize a login through an address that keepalived, CTDB or Pacemaker may move to another node."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.machines.addresses import InterfaceAddress, parse_interface_addresses

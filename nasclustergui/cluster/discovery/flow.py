@@ -4,8 +4,6 @@ An unchecked service is a cluster daemon that runs on a node but whose health th
 because the profile does not list it.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtCore import Signal

@@ -1,7 +1,5 @@
 """Choose the name under which a discovered machine is saved in the profile."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from difflib import SequenceMatcher
 

@@ -1,7 +1,5 @@
 """Build the profile of a cluster of which only one node is known."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import closing
 from dataclasses import replace

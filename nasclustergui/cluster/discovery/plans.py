@@ -4,8 +4,6 @@ An unchecked service runs on a node, but the application cannot check its health
 service that is missing from the profile, is called a "gap".
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from nasclustergui.cluster.discovery.findings import gap_title, group_gaps

@@ -1,7 +1,5 @@
 """Turn the results of discovery into proposed additions to the profile."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """The verdicts that the nodes publish about their disks, as Prometheus's alerts bring them. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

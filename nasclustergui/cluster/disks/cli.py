@@ -1,7 +1,5 @@
 """The commands of `node disk`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 from functools import partial

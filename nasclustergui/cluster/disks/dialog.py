@@ -1,7 +1,5 @@
 """The dialog that prepares a disk for bricks."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit, QWidget
 

@@ -1,7 +1,5 @@
 """All disks of the cluster with their health and what depends on them, for the window and the command line."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The Disks tab of the Nodes page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from nasclustergui.cluster.disks.inventory import ClusterDisk, cluster_disks, disk_columns, unlisted_nodes

@@ -1,7 +1,5 @@
 """The disks that detail pages link to, and which of them holds an object's data."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

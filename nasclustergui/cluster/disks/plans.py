@@ -1,7 +1,5 @@
 """Plan to forget a disk that was removed on purpose."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The bar above a node's disks: what the selected disk holds, and the buttons that prepare, wipe or forget a disk."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtCore import Signal

@@ -1,7 +1,5 @@
 """The actions of the Drift page."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.cluster.drift.report import plan_adopt, plan_enforce, plan_unignore

@@ -1,7 +1,5 @@
 """The `drift` command: show configuration drift, or enforce, adopt or ignore one entry."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.cluster.drift.report import (

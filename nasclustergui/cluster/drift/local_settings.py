@@ -1,7 +1,5 @@
 """Settings that this workstation kept while the cluster had neither etcd nor Consul, and the plan that shares them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial

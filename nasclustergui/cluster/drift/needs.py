@@ -1,7 +1,5 @@
 """Report what the nodes lack as configuration drift."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

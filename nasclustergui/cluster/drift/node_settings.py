@@ -1,7 +1,5 @@
 """Drift in the nodes' own settings: the central configuration, and package versions that should match."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from functools import partial

@@ -1,7 +1,5 @@
 """The Drift page: where the nodes differ from the desired configuration."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.drift.view import DriftSection
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.pages.layout import PageLayout

@@ -4,8 +4,6 @@ Part of a comparison cannot be repeated from a recording, because it uses HTTP r
 node names may have been replaced.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from typing import NamedTuple

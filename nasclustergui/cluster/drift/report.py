@@ -1,7 +1,5 @@
 """Collect all configuration drift, and plan to enforce, adopt or ignore it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Drift of Samba's workgroup and NetBIOS name from the central configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The columns and JSON form of configuration drift, shared by the window and the command line."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The table of the Drift page. It compares while it is visible and after every change."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QLineEdit
 

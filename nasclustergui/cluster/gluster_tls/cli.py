@@ -1,7 +1,5 @@
 """The commands `cluster gluster-tls enable` and `disable`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

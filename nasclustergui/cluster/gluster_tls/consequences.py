@@ -1,7 +1,5 @@
 """What turning TLS on or off means for clients, and what it leaves unencrypted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The dialog that turns TLS on or off, or issues a client's certificate (Qt)."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from PySide6.QtCore import QSize

@@ -1,7 +1,5 @@
 """The arguments of `cluster gluster-tls`."""
 
-from __future__ import annotations
-
 from nasclustergui.console.commands import CommandGroup
 from nasclustergui.core.i18n import _
 

@@ -1,7 +1,5 @@
 """Plan to turn TLS on or off. Daemons with and without it cannot connect, so all of them restart together. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from nasclustergui.cluster.gluster_tls.consequences import disabling_consequences, enabling_consequences

@@ -1,7 +1,5 @@
 """Read what turning TLS on or off depends on. Runs in worker threads."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import partial
 from itertools import chain

@@ -1,7 +1,5 @@
 """Stop GlusterFS and what uses it on all nodes, and start them again, with the tasks of a cluster shutdown."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The `monitoring grafana` commands."""
 
-from __future__ import annotations
-
 import sys
 from argparse import Namespace
 from contextlib import closing

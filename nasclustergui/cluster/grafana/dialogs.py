@@ -1,7 +1,5 @@
 """The dialogs that set up Grafana and push the dashboards."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QWidget
 

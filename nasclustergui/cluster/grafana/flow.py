@@ -1,7 +1,5 @@
 """Handle the actions "grafana.setup", "grafana.open", "grafana.push" and "grafana.remove", on any page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Combine the setup and removal of Grafana with those of its load balancer."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Read what the plans for Grafana depend on, and find the Grafana to open."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.job import Job

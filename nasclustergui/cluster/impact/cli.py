@@ -1,7 +1,5 @@
 """The `node simulate-failure` command."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.cluster.impact.simulation import (

@@ -1,7 +1,5 @@
 """A scrollable list of the effects of a failure or reboot."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtWidgets import QWidget

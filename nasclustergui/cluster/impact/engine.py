@@ -3,8 +3,6 @@
 A "reading" is the state of a subsystem as it was last read from the cluster.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Failure simulation: the impact of losing given nodes and disks, and which losses the cluster tolerates. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any

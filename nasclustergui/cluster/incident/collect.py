@@ -1,7 +1,5 @@
 """Collect the recordings, node logs and audit log of a time range."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Sequence
 from contextlib import suppress

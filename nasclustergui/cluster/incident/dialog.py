@@ -1,7 +1,5 @@
 """The dialog that selects a time range, shows what the incident bundle contains, and saves it."""
 
-from __future__ import annotations
-
 import time
 from functools import partial
 from pathlib import Path

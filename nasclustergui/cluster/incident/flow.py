@@ -1,7 +1,5 @@
 """Open the incident bundle dialog from any page that shows alerts or events."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.clock import wall_time

@@ -1,7 +1,5 @@
 """The preconditions and postconditions of maintenance steps. They raise their objection, since it is final."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Annotated

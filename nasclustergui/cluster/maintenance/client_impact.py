@@ -1,7 +1,5 @@
 """What a rolling maintenance means for clients. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.cluster.impact.engine import failure_effects

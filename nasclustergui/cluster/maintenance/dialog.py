@@ -1,7 +1,5 @@
 """The dialog for selecting the nodes and the work of a rolling maintenance (Qt)."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QWidget
 

@@ -1,7 +1,5 @@
 """Run maintenance steps: wait until a node can be taken down, and afterwards until it has fully recovered."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The work of a rolling maintenance and its progress records."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field, replace

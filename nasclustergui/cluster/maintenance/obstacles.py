@@ -1,7 +1,5 @@
 """Judge whether what a maintenance is waiting for can resolve itself."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

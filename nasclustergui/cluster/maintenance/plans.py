@@ -8,8 +8,6 @@ In the steps, the precondition "go" makes the maintenance driver wait for a GO f
 the deferred call that builds the next node's plan.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Read the facts for a maintenance and register its plan driver. Runs in worker threads."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Verify that a maintenance installed the updates and booted the new kernel, and report what it left."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.cluster.reboot.boot_readiness import daemon_units

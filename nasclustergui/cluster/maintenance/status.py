@@ -1,7 +1,5 @@
 """The maintenance that is running now, and the problems and events that are expected during it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """Handle the node menu's actions for joining, draining, maintenance and removal (Qt)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Collect the steps that subsystems add when a node joins, is drained or undrained, goes down, or leaves."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """The actions of a node's menu, each with a function that says why it is unavailable. No I/O."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.discovery.findings import REVIEW_ACTION
 from nasclustergui.cluster.lost_drains import is_drain_lost
 from nasclustergui.cluster.rebuild.health import REBUILD_ACTION, REPLACE_ACTION

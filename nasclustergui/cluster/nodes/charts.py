@@ -1,7 +1,5 @@
 """The live charts of one node."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtCore import QSize, Signal

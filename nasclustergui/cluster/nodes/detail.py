@@ -1,7 +1,5 @@
 """The details of a node: the pane next to the table, and the node's own page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The Nodes page: a table of all machines, the details of the selected one, and a page for each."""
 
-from __future__ import annotations
-
 from functools import cached_property, partial
 
 from PySide6.QtCore import Signal

@@ -1,7 +1,5 @@
 """Build the rows of the Nodes table from a ClusterState."""
 
-from __future__ import annotations
-
 import math
 
 from nasclustergui.cluster.node_status import node_status_label

@@ -1,7 +1,5 @@
 """The Summary tab of a node's page."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.nodes.charts import NodeCharts

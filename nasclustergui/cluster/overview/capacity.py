@@ -1,7 +1,5 @@
 """The card with the used space of each volume, the fullest first, and when it will be full."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

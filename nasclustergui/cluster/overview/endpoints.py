@@ -1,7 +1,5 @@
 """The card with each endpoint's result and response time, failures first."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

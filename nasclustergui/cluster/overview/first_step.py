@@ -1,7 +1,5 @@
 """The banner that suggests the first step in a new cluster."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import Signal
 
 from nasclustergui.core.events import Action

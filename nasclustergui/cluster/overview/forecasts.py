@@ -1,7 +1,5 @@
 """Forecast when volumes will be full, from the usage that this workstation has recorded. No Qt."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 import numpy as np

@@ -1,7 +1,5 @@
 """A short list of lines that paint themselves, for the cards of the Overview."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple, Protocol
 

@@ -1,7 +1,5 @@
 """The Overview page: overall status, totals, topology, endpoints, capacity, throughput and recent events."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The Overview's failure simulation card, and the line that states the cluster's fault tolerance."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection
 from typing import Any

@@ -1,7 +1,5 @@
 """The card with the bytes per second that all nodes together read from and write to their disks."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

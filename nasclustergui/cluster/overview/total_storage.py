@@ -1,7 +1,5 @@
 """The tile with the usable space of all storage systems."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, format_size_pair, short_time
 from nasclustergui.registry import configured_subsystems

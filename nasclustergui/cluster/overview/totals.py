@@ -1,7 +1,5 @@
 """The cluster's totals in the header of the Overview."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from PySide6.QtCore import QSize

@@ -1,7 +1,5 @@
 """The card with the cluster's overall status, its most urgent problem and what to do about it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import zip_longest
 

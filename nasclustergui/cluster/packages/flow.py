@@ -1,7 +1,5 @@
 """Handle the action of `MissingPackages`, on any page."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtWidgets import QWidget

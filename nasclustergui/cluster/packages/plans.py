@@ -1,7 +1,5 @@
 """Plan the installation of packages. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.cluster.packages.model import (

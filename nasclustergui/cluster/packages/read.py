@@ -1,7 +1,5 @@
 """Read which of the requested packages the nodes have. Runs in worker threads."""
 
-from __future__ import annotations
-
 import re
 from functools import partial
 

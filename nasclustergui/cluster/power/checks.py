@@ -1,7 +1,5 @@
 """The preconditions and postconditions of the power plans."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The commands `cluster shutdown`, `cluster start` and `node shutdown`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The dialogs that show what a shutdown or a start of the cluster would do (Qt)."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QWidget
 

@@ -1,7 +1,5 @@
 """Run the steps of the power plans."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.power.model import DRIVER
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job

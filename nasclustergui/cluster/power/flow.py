@@ -1,7 +1,5 @@
 """Handle the actions that stop and start the cluster or its storage, and those of the UPS (Qt)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The problems of a cluster that has not fully started, and those of its UPS. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.cluster.power.ups.report import battery_text, distinct_devices, unprotected_reason

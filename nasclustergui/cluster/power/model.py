@@ -1,7 +1,5 @@
 """What is known about the nodes before a shutdown or start."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

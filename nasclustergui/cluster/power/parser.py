@@ -1,7 +1,5 @@
 """The arguments of `cluster shutdown`, `cluster start` and `cluster ups`."""
 
-from __future__ import annotations
-
 from nasclustergui.console.commands import CommandGroup, duration_in_seconds
 from nasclustergui.core.i18n import _
 

@@ -1,7 +1,5 @@
 """Read the facts for the power plans, and register their driver. Runs in worker threads."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.cluster.membership.join.preflight import require_profile_node

@@ -1,7 +1,5 @@
 """Plan the shutdown of the whole cluster or of one node. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

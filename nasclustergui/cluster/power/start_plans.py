@@ -4,8 +4,6 @@ Nodes that are off cannot be read, so it is a chain of plans, each of which is b
 any node, wake and wait for the others, start the services.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

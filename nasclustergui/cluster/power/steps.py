@@ -1,7 +1,5 @@
 """What the power plans have in common."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from nasclustergui.cluster.power.model import MAC_ADDRESSES_FILE, PowerFacts

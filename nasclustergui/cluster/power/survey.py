@@ -1,7 +1,5 @@
 """Ask the nodes what runs on them, and what a shutdown has stopped."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The subsystems' power tasks, and the commands that run them."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Keeps the endpoints' histories while a window is open, and saves them in the background (Qt)."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtCore import QObject, Signal

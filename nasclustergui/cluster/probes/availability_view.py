@@ -1,7 +1,5 @@
 """The timeline's table of each endpoint's availability, with its outages."""
 
-from __future__ import annotations
-
 import math
 
 from PySide6.QtGui import QShowEvent

@@ -1,7 +1,5 @@
 """The commands `probe`, `probe setup` and `probe remove`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """What must not fail if a recovery is to count as done, or as unnecessary."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from contextlib import closing
 

@@ -1,7 +1,5 @@
 """Turns failed probes into problems. The subsystems' rules only explain them. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple

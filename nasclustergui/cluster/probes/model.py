@@ -1,7 +1,5 @@
 """What enabling or disabling round trips takes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.profile import Profile

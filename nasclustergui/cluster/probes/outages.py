@@ -1,7 +1,5 @@
 """Reports the start and the end of each endpoint's outage for the timeline. No I/O."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.probes.texts import status_details
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _, summarize_names

@@ -1,7 +1,5 @@
 """The Probes page: each endpoint with the results of its probes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

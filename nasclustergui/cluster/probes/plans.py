@@ -1,7 +1,5 @@
 """The plans that enable and disable round trips."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.probes.model import RoundTripSteps
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

@@ -1,7 +1,5 @@
 """Asks the subsystems what their round trips need. Runs in worker threads."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What the probes say about a reboot: whether the nodes that remain, or would take over, really serve clients."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 

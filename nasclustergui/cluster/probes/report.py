@@ -1,7 +1,5 @@
 """The results of the probes as text and as JSON, for `probe` and `status`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.cluster.probes.texts import level_label, response_time_text, status_details, status_label

@@ -1,7 +1,5 @@
 """The table rows for endpoints and their probes."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.probes.texts import (
     level_label,
     outcome_label,

@@ -1,7 +1,5 @@
 """The wording for the results of probes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext, pgettext, summarize_names

@@ -1,7 +1,5 @@
 """Decide when a window updates the nodes' list of probes by itself. No I/O. See docs/design/desired-state.md."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from nasclustergui.core.cluster_lock import LockState, LockStatus

@@ -1,7 +1,5 @@
 """The commands `node program list`, `node program upgrade` and `node program uninstall`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Sequence
 from functools import partial

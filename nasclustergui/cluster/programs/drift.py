@@ -1,7 +1,5 @@
 """Report outdated node programs as configuration drift."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.cluster.programs.plans import command_advice, needs_monitoring_setup, plan_update_programs

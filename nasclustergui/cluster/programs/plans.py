@@ -1,7 +1,5 @@
 """The plans that update and remove node programs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """The actions of the Data tab of the Protection page."""
 
-from __future__ import annotations
-
 from nasclustergui.core.actions import RowAction
 from nasclustergui.core.i18n import _
 

@@ -1,7 +1,5 @@
 """The cluster's own buckets as targets of backup jobs."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from urllib.parse import urlsplit

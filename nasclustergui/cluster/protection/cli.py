@@ -1,7 +1,5 @@
 """The `backup` commands that need other subsystems too."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The protection table, shared by the window and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.protection.model import DataKind, NoBackupReason, Protection, ProtectionLevel
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable

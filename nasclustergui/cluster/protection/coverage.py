@@ -1,7 +1,5 @@
 """Judge what the backup jobs hold of a volume or share. Only good backups in a repository count, not settings."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

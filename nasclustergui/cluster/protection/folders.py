@@ -1,7 +1,5 @@
 """Read from the bricks or the holder whether a folder can be in a backup or snapshot: its age and some files."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """The protection of one store of data."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The Protection page: the cluster's data, the backup jobs and their runs."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Apply restic's exclusions, as a backup stores them: each pattern starts with the volume."""
 
-from __future__ import annotations
-
 import glob
 import re
 from collections.abc import Sequence

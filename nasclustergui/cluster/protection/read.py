@@ -1,7 +1,5 @@
 """Read what the report needs besides the cluster's state. Call it in a worker thread."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import PurePosixPath
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """List everything in the cluster that holds data, with its protection."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

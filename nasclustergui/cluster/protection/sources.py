@@ -1,7 +1,5 @@
 """What backup jobs need from the shares and from GlusterFS."""
 
-from __future__ import annotations
-
 from itertools import takewhile
 from pathlib import PurePosixPath
 

@@ -1,7 +1,5 @@
 """The Data tab of the Protection page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """What each unit, device, encrypted volume, path and address needs at a node's next boot, and its own faults."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from enum import StrEnum
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Find what would not start again after a reboot, and plan the fixes. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial

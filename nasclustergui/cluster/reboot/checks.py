@@ -4,8 +4,6 @@ Their results feed into the answer GO, WAIT or NO. A reservation keeps others fr
 reboot has happened. An effect's `seconds_left_range` is an estimate as (low, likely, high).
 """
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The commands `node may-reboot` and `node prepare-reboot`."""
 
-from __future__ import annotations
-
 import time
 from argparse import Namespace
 from collections.abc import Collection

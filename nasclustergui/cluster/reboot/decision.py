@@ -1,7 +1,5 @@
 """Decide whether nodes can be rebooted: GO, WAIT or NO, with all reasons. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import IntEnum

@@ -1,7 +1,5 @@
 """Report cluster daemons that are running but would not start at boot as configuration drift."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.cluster.reboot.boot_readiness import (

@@ -1,7 +1,5 @@
 """Check that a node would boot and start its running services again, with everything that they depend on."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

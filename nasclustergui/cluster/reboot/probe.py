@@ -1,7 +1,5 @@
 """Probe a node for scheduled shutdowns and boot readiness."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Run the live reboot checks in the background for the node that is displayed (Qt)."""
 
-from __future__ import annotations
-
 import time
 
 from PySide6.QtCore import QObject, Signal

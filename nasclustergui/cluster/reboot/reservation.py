@@ -3,8 +3,6 @@
 It is a file under /run on every online node, so it needs no store and expires by each node's own uptime.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

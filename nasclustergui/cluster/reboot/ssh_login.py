@@ -1,7 +1,5 @@
 """Check that sshd would still admit the application once it starts with the configuration that is now on disk."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from ipaddress import ip_address, ip_network

@@ -1,7 +1,5 @@
 """Ask systemd how it would load units at the next boot, with the dependencies that it adds by itself."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """The reboot check of the selected node: a one-line answer with an expandable list of reasons."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

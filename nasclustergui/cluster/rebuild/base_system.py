@@ -1,7 +1,5 @@
 """The steps that give the machine the names, firewall rules, packages and time service of the survivors. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from nasclustergui.cluster.rebuild.model import NodeBaseFacts, RebuildFacts

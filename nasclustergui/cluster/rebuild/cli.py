@@ -1,7 +1,5 @@
 """The commands `node rebuild` and `node replace`."""
 
-from __future__ import annotations
-
 import sys
 from argparse import Namespace
 from contextlib import closing, redirect_stdout

@@ -1,7 +1,5 @@
 """Restore the Consul login of the machine's services, and its heartbeat if Consul is the cluster's store."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeRole

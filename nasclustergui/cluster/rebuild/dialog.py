@@ -1,7 +1,5 @@
 """The dialog that rebuilds or replaces a node."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The checks that end a rebuild."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.cluster.probes.client_faults import read_client_faults

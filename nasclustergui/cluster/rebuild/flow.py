@@ -1,7 +1,5 @@
 """Handle the actions "node.rebuild:NAME", "node.replace:OLD" and "node.replace:OLD/NEW"."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The problems of a node that was reinstalled, of an unfinished rebuild, and of a replaced machine that is back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """What the user asks of a rebuild, and the facts that it is planned from."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """The plan that rebuilds or replaces a node. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from nasclustergui.cluster.rebuild.base_system import (

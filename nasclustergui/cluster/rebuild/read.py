@@ -1,7 +1,5 @@
 """Read the machine and the survivors. Nothing is changed. Call it in a worker thread."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import partial

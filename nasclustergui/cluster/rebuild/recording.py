@@ -3,8 +3,6 @@
 It cannot be planned again from a recording, since it is read over connections of its own. Only the demo has one.
 """
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The session of a rebuild. It has connections of its own, because the machine may not be in the profile yet."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import TypeGuard

@@ -1,7 +1,5 @@
 """The window's blocking work for a rebuild: planning and running. Call it in worker threads."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack, closing
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The commands of `restore`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Read the cluster's former configuration from a backup."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Iterable, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Run a restore, and show its progress."""
 
-from __future__ import annotations
-
 import json
 import threading
 from contextlib import suppress

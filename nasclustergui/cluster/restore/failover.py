@@ -1,7 +1,5 @@
 """Restores from and into failover volumes, which only their holder can read and write."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Opens the file browser from anywhere in the window (Qt)."""
 
-from __future__ import annotations
-
 import posixpath
 from functools import partial
 from pathlib import PurePosixPath

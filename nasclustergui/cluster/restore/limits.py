@@ -1,7 +1,5 @@
 """Give restored folders their quota limits back. The bricks store them apart from the files. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 

@@ -3,8 +3,6 @@
 Bytes of a name that are not valid UTF-8 are kept as surrogates, so show paths with `printable`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The arguments of `restore`."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser
 
 from nasclustergui.console.commands import CommandGroup, add_common_options

@@ -1,7 +1,5 @@
 """The plan that restores files."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 

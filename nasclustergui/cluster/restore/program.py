@@ -1,7 +1,5 @@
 """Call the program in `resources/restore/`, and turn its failures into errors."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from functools import cache

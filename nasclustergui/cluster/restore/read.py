@@ -1,7 +1,5 @@
 """Find restore points, and read their files."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """The steps around a restore that keep data from being lost: a snapshot before it, and a flush after it. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """Read the quota limits that a backup, a snapshot or a volume has."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from contextlib import suppress

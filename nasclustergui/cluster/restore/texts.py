@@ -1,7 +1,5 @@
 """Texts that the browser, the command line and the plan share."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.cluster.restore.model import CurrentState, EntryKind, FileEntry, RestorePoint

@@ -3,8 +3,6 @@
 HAProxy passes TLS through, so that only the gateways need the certificate and its key.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The steps that put the gateways' certificate into Ceph. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.cluster.s3_setup.model import S3Facts, S3SetupSpec

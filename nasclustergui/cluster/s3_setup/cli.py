@@ -1,7 +1,5 @@
 """The handlers of `ceph s3 setup` and `ceph s3 gateway remove`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 from functools import partial

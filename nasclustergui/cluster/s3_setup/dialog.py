@@ -1,7 +1,5 @@
 """The dialog that sets up S3, adds gateways and replaces the certificate."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QGridLayout, QLineEdit, QSpinBox, QWidget
 

@@ -1,7 +1,5 @@
 """Handle the actions "s3.setup" and "s3.remove-gateway:NAME", on any page."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtWidgets import QWidget

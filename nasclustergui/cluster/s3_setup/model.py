@@ -1,7 +1,5 @@
 """What the S3 setup is asked for, and the facts from which it is planned."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Plan the S3 setup and the removal of a gateway. Steps that an earlier run has finished are left out."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

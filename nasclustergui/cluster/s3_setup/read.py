@@ -1,7 +1,5 @@
 """Read the facts for the S3 setup."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import partial
 

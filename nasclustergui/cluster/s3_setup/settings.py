@@ -1,7 +1,5 @@
 """Propose a spec for the S3 setup, and validate one. No I/O."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from ipaddress import ip_interface

@@ -3,8 +3,6 @@
 The `pacer` arguments insert short pauses into long loops, so that the GUI thread can run.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections.abc import Iterable, Sequence
 from itertools import islice

@@ -1,7 +1,5 @@
 """Add the sections of the manual to the results of a search."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.search.index import SearchResults
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, language

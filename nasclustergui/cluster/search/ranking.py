@@ -1,7 +1,5 @@
 """Decide whether an item matches a query, and how well."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Collect the search items of a cluster from its nodes and subsystems."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import partial
 from itertools import islice

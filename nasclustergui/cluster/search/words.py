@@ -1,7 +1,5 @@
 """Normalize text for matching, and correct mistyped words."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable, Iterator

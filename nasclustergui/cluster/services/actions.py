@@ -1,7 +1,5 @@
 """The actions of the Service discovery page."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.services.model import ServiceCatalog
 from nasclustergui.core.actions import RowAction
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The table of service instances, for the window and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.services.model import InstanceHealth, ServiceInstance
 from nasclustergui.core.i18n import _
 from nasclustergui.core.ip_addresses import join_host_port

@@ -1,7 +1,5 @@
 """The dialog that registers a service in etcd."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.services.model import EtcdServices

@@ -1,7 +1,5 @@
 """Handle "services.follow:STORE/SERVICE", which lets a load balancer follow a service of either store."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The services that are registered in either store."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

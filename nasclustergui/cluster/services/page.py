@@ -1,7 +1,5 @@
 """The Service discovery page. Its table is imported and built when the page is first shown."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from PySide6.QtGui import QShowEvent

@@ -1,7 +1,5 @@
 """Plans that register and deregister services in etcd."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

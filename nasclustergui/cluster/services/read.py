@@ -1,7 +1,5 @@
 """Reads the registered services of both stores, and runs the checks of those in etcd."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The table of the services that are registered in etcd. Those of Consul are on its own page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

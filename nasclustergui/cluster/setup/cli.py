@@ -1,7 +1,5 @@
 """The commands `setup` and `profile merge`."""
 
-from __future__ import annotations
-
 import shlex
 import sys
 from argparse import Namespace

@@ -1,7 +1,5 @@
 """The description of a cluster to be set up, as entered in the wizard or written in a TOML file."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from nasclustergui.core.profile import Environment, NodeProfile, NodeRole, Profile, SshDefaults

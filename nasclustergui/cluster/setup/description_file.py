@@ -1,7 +1,5 @@
 """Read and write cluster descriptions as TOML. Every error in a file names its line."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import fields

@@ -4,8 +4,6 @@
 statements, which it parses one by one. Keys are normalised to lower case with underscores.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Validate a cluster description, for the file and for the wizard."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from ipaddress import IPv4Network, ip_interface, ip_network

@@ -1,7 +1,5 @@
 """Where the wizard keeps the descriptions of unfinished setups, one file per cluster."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from urllib.parse import quote, unquote
 

@@ -1,7 +1,5 @@
 """Allow one setup per cluster on this workstation. A new cluster has no etcd for the cluster lock yet."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 
 from nasclustergui.cluster.setup.drafts import draft_path

@@ -1,7 +1,5 @@
 """The first login to new machines: host keys, one password for all of them, and root access. Changes no machine."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -4,8 +4,6 @@ They are shown, audited and exported as `ssh-keygen` and `ssh-copy-id`, but run 
 connections, so that the password is not asked for again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial

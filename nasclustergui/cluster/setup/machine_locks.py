@@ -1,7 +1,5 @@
 """Allow one setup per machine, from whichever workstation. A lock lasts as long as its SSH connection."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """What the setup knows about the machines before it plans."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """What the blank disks of a description offer to a failover volume."""
 
-from __future__ import annotations
-
 from nasclustergui.machines.block_devices.model import SurveyedDevice
 from nasclustergui.subsystems.share.failover.facts import OsdDisk
 

@@ -1,7 +1,5 @@
 """The plan that turns freshly installed machines into a cluster. No I/O. See docs/design/setup.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The profile of a cluster that is set up: how it follows from the description, and how it is saved."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

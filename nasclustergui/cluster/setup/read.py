@@ -1,7 +1,5 @@
 """Read the facts that the setup plans from. Nothing is changed. Call these functions in a worker thread."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Sequence
 from dataclasses import replace

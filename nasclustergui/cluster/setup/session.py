@@ -1,7 +1,5 @@
 """The session of a cluster that is being set up, whose profile may not have been saved yet."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Decide whether new disks get thin LVM if the description does not say."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import _, summarize_names

@@ -1,7 +1,5 @@
 """Wipe a used disk before the setup, when there may be neither a profile nor a cluster lock."""
 
-from __future__ import annotations
-
 import shlex
 from dataclasses import replace
 

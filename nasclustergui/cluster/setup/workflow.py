@@ -1,7 +1,5 @@
 """The wizard's blocking work: inspecting the machines, planning and running. Call it in worker threads."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Mapping
 from contextlib import ExitStack, closing

@@ -1,7 +1,5 @@
 """The cards of a share's page. Each answers one daily question, and has the buttons that act on the answer."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Sequence
 from functools import partial

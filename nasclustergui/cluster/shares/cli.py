@@ -1,7 +1,5 @@
 """The command `share summary`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Sequence
 from dataclasses import dataclass

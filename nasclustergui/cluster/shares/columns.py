@@ -1,7 +1,5 @@
 """The size and the protection of each share, for the list of shares."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.protection.columns import protection_badge
 from nasclustergui.cluster.protection.model import Protection
 from nasclustergui.cluster.shares.model import ShareSize, SizeSource

@@ -1,7 +1,5 @@
 """What is known about a share. The field names are those of `share summary --json`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Add the answers from other subsystems to the Shares page. Every window imports this module, so it imports little."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING
 

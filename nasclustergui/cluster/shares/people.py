@@ -1,7 +1,5 @@
 """Who may use a share. No I/O."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.shares.model import SharePeople
 from nasclustergui.core.access.model import Rights
 from nasclustergui.core.access.texts import principal_text

@@ -1,7 +1,5 @@
 """How each share is protected, from the report of the Protection page. No I/O."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.protection.model import DataKind, Protection, ProtectionFacts
 from nasclustergui.cluster.protection.report import protection_report
 from nasclustergui.cluster.shares.space import share_folder

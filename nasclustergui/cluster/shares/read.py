@@ -1,7 +1,5 @@
 """Read what a share's summary needs besides the cluster's state. Call these functions in a worker thread."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """Keep the answers about the shares up to date, while their list or the page of one is shown."""
 
-from __future__ import annotations
-
 import time
 from math import inf
 

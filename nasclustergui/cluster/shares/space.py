@@ -1,7 +1,5 @@
 """How full a share is, how fast it grows, and when it will be full. No I/O."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from nasclustergui.cluster.protection.sources import fixed_directory

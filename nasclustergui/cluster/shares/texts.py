@@ -1,7 +1,5 @@
 """The answers about a share in words, for its page and the command line."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

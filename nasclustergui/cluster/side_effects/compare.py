@@ -1,7 +1,5 @@
 """Finds what is worse after a plan than before it. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

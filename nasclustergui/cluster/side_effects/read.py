@@ -1,7 +1,5 @@
 """Reads and probes the part of the cluster that a plan can affect. Runs in worker threads."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection
 from contextlib import closing

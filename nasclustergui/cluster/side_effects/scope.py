@@ -1,7 +1,5 @@
 """What a plan can affect, and of which outages it has warned. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Observes the cluster around each plan of a session. Runs in the plans' worker threads."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Callable, Collection, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Handlers for `store copy`, `switch` and `verify`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable
 from functools import partial

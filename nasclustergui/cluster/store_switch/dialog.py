@@ -1,7 +1,5 @@
 """The dialog that copies the cluster's keys to the other store."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QWidget
 

@@ -1,7 +1,5 @@
 """Runs the step that compares both stores after a copy."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.store_switch.model import DRIVER, StoreComparison
 from nasclustergui.cluster.store_switch.read import compare_stores
 from nasclustergui.core.command import Command, Result

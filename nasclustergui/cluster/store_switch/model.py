@@ -1,7 +1,5 @@
 """The cluster's keys in both stores."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names

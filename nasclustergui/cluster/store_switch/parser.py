@@ -1,7 +1,5 @@
 """The parser of the `store` commands."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser
 
 from nasclustergui.console.commands import CommandGroup, add_common_options

@@ -1,7 +1,5 @@
 """Plans that copy the cluster's keys to the other store, and that switch the cluster to it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Reads the cluster's keys from both stores."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.services.read import parse_instance
 from nasclustergui.cluster.store_switch.model import CLUSTER_PREFIX, StoreComparison
 from nasclustergui.core.job import Job

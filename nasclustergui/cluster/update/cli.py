@@ -1,7 +1,5 @@
 """The command `cluster upgrade`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The plan that applies all corrections, and gives the nodes all that they lack. No I/O."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.cluster.rebuild.driver import NothingLeftOut

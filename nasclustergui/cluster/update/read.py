@@ -1,7 +1,5 @@
 """Read what an update involves. Changes nothing. Call it in a worker thread."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import partial

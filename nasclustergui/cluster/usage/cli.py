@@ -1,7 +1,5 @@
 """The `usage` command."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The difference between two sets of grants, and what a plan says about it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from nasclustergui.core.access.model import ALL_USERS, ANY_USER, ANYONE, ROOT, Grant, Principal, Resource, Rights, Route

@@ -1,7 +1,5 @@
 """Lists of client addresses, as Samba, NFS and GlusterFS write them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Grants: the rights that one route gives somebody to a share, an export, a volume, a bucket or a file system."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Who can mount a GlusterFS volume. Both the volumes and the shares on them need this."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from functools import partial

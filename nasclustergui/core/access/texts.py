@@ -1,7 +1,5 @@
 """The words for grants."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from nasclustergui.core.access.clients import ClientFilter

@@ -1,7 +1,5 @@
 """The handler for `watch`."""
 
-from __future__ import annotations
-
 import json
 import queue
 import time

@@ -1,7 +1,5 @@
 """Side-by-side line diff of two values. JSON is normalized first, so formatting does not show up as a change."""
 
-from __future__ import annotations
-
 import difflib
 import json
 import math

@@ -1,7 +1,5 @@
 """The live feed of key changes: each change once and in order, in bounded memory, with gaps marked."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections import Counter, deque

@@ -1,7 +1,5 @@
 """Handlers for the `cluster-lock` commands of etcd and Consul. Both act on the store that holds the cluster's keys."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

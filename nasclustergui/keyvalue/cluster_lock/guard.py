@@ -1,7 +1,5 @@
 """The cluster lock as the executor and the window see it. Loaded at startup, so the lock is imported on first use."""
 
-from __future__ import annotations
-
 import platform
 from collections.abc import Callable
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Acquires, renews and releases the cluster lock on behalf of all plans of this application instance."""
 
-from __future__ import annotations
-
 import threading
 import time
 import uuid

@@ -1,7 +1,5 @@
 """The JSON value of the cluster lock's key, and the plan that breaks the lock."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, replace

@@ -1,7 +1,5 @@
 """The parser of the `cluster-lock` commands, which both `etcd` and `consul` have."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.console.commands import CommandGroup

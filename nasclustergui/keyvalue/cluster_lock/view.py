@@ -1,7 +1,5 @@
 """The status line of the cluster lock, shown at the top of the Coordination tab."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtWidgets import QWidget

@@ -1,7 +1,5 @@
 """Handlers that get, list, put, delete and find keys."""
 
-from __future__ import annotations
-
 import base64
 import sys
 from argparse import Namespace

@@ -1,7 +1,5 @@
 """The dialogs for naming a key and for merging conflicting edits."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Unsaved edits of key values, and their conflicts with changes by other clients."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """Plans that change a single key, on condition that it has not been changed by anyone else."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from uuid import UUID
 

@@ -1,7 +1,5 @@
 """One-line previews of values for lists of keys. Secrets are masked as in the audit log."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Reads the key tree one level and one page at a time. Values are read only when they are needed."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path

@@ -4,8 +4,6 @@ The layout is /cluster/config/<section>/<key>, /cluster/nodes/<name>/… and /cl
 listed here are not validated.
 """
 
-from __future__ import annotations
-
 import difflib
 import re
 import zoneinfo

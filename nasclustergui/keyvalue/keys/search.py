@@ -1,7 +1,5 @@
 """The key names that the search (Ctrl+K) finds."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from nasclustergui.core.i18n import _

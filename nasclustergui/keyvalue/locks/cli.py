@@ -1,7 +1,5 @@
 """Observes an election from the command line."""
 
-from __future__ import annotations
-
 import threading
 from argparse import Namespace
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The forms for acquiring a lock and campaigning in an election. Each store adds `make_plan`."""
 
-from __future__ import annotations
-
 import platform
 
 from PySide6.QtCore import QSize

@@ -1,7 +1,5 @@
 """The arguments of the commands that hold a lock or a leadership."""
 
-from __future__ import annotations
-
 import argparse
 
 from nasclustergui.console.parser import COMMAND_METAVAR

@@ -1,7 +1,5 @@
 """The plans around a store's step that acquires a lock or a leadership. `ttl` is how long it outlives us."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step

@@ -1,7 +1,5 @@
 """Checks the names of locks and elections, and the values of candidates."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable

@@ -1,7 +1,5 @@
 """Drain markers, which keep new work away from a node. The key has no lease, so it persists while the node is down."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Waits for a registration to appear or expire after a step has started or stopped a heartbeat."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """Problems and events about heartbeats, drains and unfinished maintenance."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Event, Problem, Severity

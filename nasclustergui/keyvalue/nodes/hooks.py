@@ -1,7 +1,5 @@
 """What the records about nodes contribute to the Nodes page, through the subsystem of either store."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

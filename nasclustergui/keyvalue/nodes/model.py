@@ -1,7 +1,5 @@
 """The records about nodes under /cluster/nodes/, in either store."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Reads the records about nodes from either store."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

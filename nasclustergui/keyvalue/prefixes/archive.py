@@ -11,8 +11,6 @@ get --prefix -w json` and of `consul kv export` can be imported too.
 A key from Consul has `flags` unless they are 0, and counts as leased if a session locked it.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import calendar

@@ -1,7 +1,5 @@
 """Handlers for `export`, `import` and the deletion of a prefix."""
 
-from __future__ import annotations
-
 import os
 from argparse import Namespace
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Runs exports of a prefix, and deletions of the keys in a backup."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Differences between sets of keys, import previews, and the edits that apply them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Plans that import a file or delete a prefix. Both back up the keys first."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Reads the keys under a prefix for an export or a deletion."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.clock import wall_time

@@ -1,7 +1,5 @@
 """The view that counts, exports, imports and deletes all keys under a prefix."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The form that registers a service."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtCore import QSize

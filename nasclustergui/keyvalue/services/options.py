@@ -1,7 +1,5 @@
 """The command-line options that define a service."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser, Namespace
 
 from nasclustergui.console.commands import whole_number

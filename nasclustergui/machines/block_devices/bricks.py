@@ -1,7 +1,5 @@
 """Find the GlusterFS bricks on a machine's disks, whether they are mounted or not. Nothing is written."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from uuid import UUID

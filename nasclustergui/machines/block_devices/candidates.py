@@ -1,7 +1,5 @@
 """Offer the unused disks of a survey next to a node's mounted file systems."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from nasclustergui.core.disks import Disk

@@ -1,7 +1,5 @@
 """The commands that format, mount and wipe a disk. Each can be repeated after an interruption."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.resources import load_compact_script, load_script
 from nasclustergui.machines.block_devices.model import DiskFindingKind, DiskPreparation, SurveyedDevice

@@ -1,7 +1,5 @@
 """A node's disks, with the evidence of what each one holds."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Recognise the unused disks that hold bricks of this cluster, as after a node was reinstalled."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The plans that prepare blank disks for bricks and wipe a used disk."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Survey the disks of a node. Nothing is written."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The steps that put a file system with bricks back into service on a fresh system. Nothing is formatted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.i18n import _

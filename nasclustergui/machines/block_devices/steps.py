@@ -1,7 +1,5 @@
 """The steps that turn blank disks into mounted file systems for bricks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import combinations

@@ -1,7 +1,5 @@
 """Describe a disk and what it holds."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.model import (

@@ -1,7 +1,5 @@
 """The cluster services that can be recognised on a node by the names of their processes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from fnmatch import fnmatchcase

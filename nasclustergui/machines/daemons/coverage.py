@@ -1,7 +1,5 @@
 """Coverage gaps: daemons and cluster members that no subsystem's checks cover."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """What a subsystem finds out by querying its daemon on a node, which does not have to be in a profile."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from ipaddress import ip_address

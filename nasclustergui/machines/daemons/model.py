@@ -1,7 +1,5 @@
 """Immutable results of scanning a node for daemons."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.stored import stored_as

@@ -1,7 +1,5 @@
 """Scan a node's /proc for cluster daemons and listening ports."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Compare machines to find version mismatches, clock skew and kernels that need a reboot."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Immutable details of a machine. None and "" mean unknown, never zero."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

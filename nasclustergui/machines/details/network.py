@@ -1,7 +1,5 @@
 """Parse interfaces, routes and bonds (`ip -j`, /sys/class/net, /proc/net/bonding), and compare MTUs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from ipaddress import ip_interface
 

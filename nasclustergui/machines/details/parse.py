@@ -1,7 +1,5 @@
 """Parse the output of the inspection scripts. An unparsable section is marked as missing without affecting others."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Read the details of machines and cache the latest result of each. Call from worker threads; failures raise."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterable
 from dataclasses import replace

@@ -5,8 +5,6 @@ command holds only a pipe, and the script continues without it. `s NAME` starts 
 that the command before it succeeded. It must be printed inside `guard`, which does not return the command's status.
 """
 
-from __future__ import annotations
-
 from nasclustergui.core.resources import load_compact_script, load_script
 from nasclustergui.machines.scripts import shell
 

@@ -1,7 +1,5 @@
 """Tolerant parsing helpers for script output: named sections, possibly malformed JSON and optional numbers."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

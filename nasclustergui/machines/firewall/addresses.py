@@ -1,7 +1,5 @@
 """Move the rules that accept a node's old address to its new one, or delete them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping
 

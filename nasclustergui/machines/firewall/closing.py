@@ -1,7 +1,5 @@
 """Delete the firewall rules that the application added for a port."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 

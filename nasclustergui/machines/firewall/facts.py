@@ -1,7 +1,5 @@
 """Find out which firewall is active on a node, and what it already accepts."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 

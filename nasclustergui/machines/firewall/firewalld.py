@@ -1,7 +1,5 @@
 """Add rich rules to firewalld's runtime and permanent configuration. A reload would discard other runtime changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from ipaddress import ip_network
 

@@ -1,7 +1,5 @@
 """Open the ports of the services that a plan makes listen, to those who need them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """Plan the firewall rules for a node that joins services, both on that node and on the services' other nodes."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """What is known about a node's firewall."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

@@ -4,8 +4,6 @@ A packet must pass every input chain, so a table of our own could not open anyth
 administrator's chains instead, and saved in a file that the boot configuration includes.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Sequence

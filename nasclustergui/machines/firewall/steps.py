@@ -4,8 +4,6 @@ Steps only ever add rules that accept traffic. They never enable, reload or flus
 SSH.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from nasclustergui.core.command import Command

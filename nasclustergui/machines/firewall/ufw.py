@@ -1,7 +1,5 @@
 """Add rules to ufw, which loads and saves them in one go."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.command import Command

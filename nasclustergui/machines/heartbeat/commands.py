@@ -4,8 +4,6 @@ The heartbeat is a systemd service on each node that keeps the node registered i
 A step's `background_task` names what the store's driver waits for after the command.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 The heartbeat is a service that keeps the node registered in etcd or Consul for as long as it is up.
 """
 
-from __future__ import annotations
-
 import hashlib
 from functools import cache
 

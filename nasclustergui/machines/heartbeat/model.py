@@ -1,7 +1,5 @@
 """Settings and status of a node's heartbeat, the service that keeps the node registered in etcd or Consul."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Results of inspecting a machine before it joins a cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -3,8 +3,6 @@
 Each command has a counterpart that undoes it. Old GlusterFS and etcd data is only renamed, never deleted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from nasclustergui.core.command import Command

@@ -3,8 +3,6 @@
 Call these from worker threads. They raise NodeError for an unreachable node and UnexpectedOutput for unparsable output.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from nasclustergui.core.clock import wall_time

@@ -1,7 +1,5 @@
 """Every program that the application leaves on a node. Their features decide where they are installed."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import N_
 from nasclustergui.core.resources import bundled_path, load_compact_script, resource_text
 from nasclustergui.machines.programs.model import UNITS_DIR, NodeProgram

@@ -1,7 +1,5 @@
 """Find the programs that a plan installs, so that it installs none twice and downgrades none."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cache, partial
 from itertools import chain

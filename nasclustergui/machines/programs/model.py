@@ -1,7 +1,5 @@
 """The declaration of a node program, and its state on a node."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Read which programs a node has, with one command."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """The steps that install, update and remove a node program."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

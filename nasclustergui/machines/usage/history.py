@@ -1,7 +1,5 @@
 """Keep the last scan of each directory on this workstation."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection
 from dataclasses import replace

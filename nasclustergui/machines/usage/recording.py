@@ -1,7 +1,5 @@
 """Store a scan in a recording, and play it back. Only the demo has scans, since they name the users' files."""
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Run the scans of a volume's parts on their nodes, and add up the results."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """One HTTP exchange with one Consul agent."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import ssl

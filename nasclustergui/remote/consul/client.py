@@ -3,8 +3,6 @@
 Responses are not saved in recordings for playback.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Create Consul clients: for the nodes of a profile, or for agents on this machine."""
 
-from __future__ import annotations
-
 import ssl
 import time
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """The errors of Consul's HTTP API."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 from nasclustergui.core.errors import ConsulError as ConsulError

@@ -1,7 +1,5 @@
 """Consul's keys and sessions as a `KeyValueStore`, which documents the methods."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Sequence
 from dataclasses import replace

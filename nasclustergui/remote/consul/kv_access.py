@@ -1,7 +1,5 @@
 """Finds out whether Consul hides keys from the token. It filters listings silently, but refuses a single key openly."""
 
-from __future__ import annotations
-
 import re
 from enum import Enum, auto
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Keeps a large listing current by reading only the folders whose index has changed."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from contextlib import suppress

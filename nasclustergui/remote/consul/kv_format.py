@@ -1,7 +1,5 @@
 """Converts between the key-value interface and Consul's names, entries and session IDs."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """The HTTP requests behind one call of `ConsulStore`."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Consul can require that a key still has a certain index. Other comparisons are e
 write then requires the index that was read. If that has changed meanwhile, the transaction starts again.
 """
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Watches Consul's keys. Consul has no events, so they are derived from the difference between two listings."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The probes' requests. Each goes to the agent on one node, never prompts, and raises ProbeFailed or Cancelled."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

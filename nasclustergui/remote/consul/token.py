@@ -1,7 +1,5 @@
 """The ACL token that is sent with each request."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """A docker-py client that connects through our SSH tunnel. Importing it takes 0.2 s, so only worker threads do."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """A Docker client for one node, using docker-py over the node's SSH connection."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

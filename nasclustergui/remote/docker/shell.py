@@ -1,7 +1,5 @@
 """Runs a remote command, such as a container's shell, in the terminal that the application was started from."""
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 from collections.abc import Sequence

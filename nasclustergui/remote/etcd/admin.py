@@ -5,8 +5,6 @@ never retried; it raises StoreError with `outcome_unknown` set. Maintenance call
 own database, and block until they are done, which may take minutes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Inspects the TLS setup of etcd's endpoints: encryption, server certificate and client certificate requirement."""
 
-from __future__ import annotations
-
 import socket
 import ssl
 from concurrent.futures import ThreadPoolExecutor

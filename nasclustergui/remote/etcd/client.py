@@ -8,8 +8,6 @@ bytes; strings are encoded as UTF-8. gRPC and the messages from `etcd3` are impo
 The results of methods marked `@record_and_replay` are stored in recordings and replayed from them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.errors import StoreError

@@ -1,7 +1,5 @@
 """An authenticated gRPC connection to one etcd member."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator

@@ -1,7 +1,5 @@
 """Parses the addresses of etcd members."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Classifies etcd's errors: try the next member, log in again, or report to the user."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from enum import Enum

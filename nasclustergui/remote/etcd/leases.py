@@ -1,7 +1,5 @@
 """etcd leases: listing, granting, renewing and revoking them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

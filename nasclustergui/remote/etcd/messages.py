@@ -1,7 +1,5 @@
 """Builds etcd requests and parses the replies, as defined in rpc.proto (package etcdserverpb)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.core.errors import InvalidInput

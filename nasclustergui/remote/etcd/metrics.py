@@ -1,7 +1,5 @@
 """Reads an etcd member's `/metrics`, which it serves over HTTP on its client port."""
 
-from __future__ import annotations
-
 import re
 from contextlib import closing
 from http.client import HTTPConnection, HTTPException, HTTPSConnection

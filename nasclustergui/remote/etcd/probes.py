@@ -1,7 +1,5 @@
 """The client's calls for probes. They never fail over and are not recorded."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any

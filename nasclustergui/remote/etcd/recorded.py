@@ -1,7 +1,5 @@
 """A decorator for etcd reads whose results are stored in recordings and replayed from them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from functools import wraps

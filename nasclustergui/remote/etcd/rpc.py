@@ -1,7 +1,5 @@
 """Lazy imports of gRPC and etcd's generated messages, which take over 100 ms to load."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from functools import cache

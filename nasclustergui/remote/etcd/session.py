@@ -1,7 +1,5 @@
 """The base of the etcd client: lazy connections, failover between members, and shutdown."""
 
-from __future__ import annotations
-
 import random
 import threading
 import time

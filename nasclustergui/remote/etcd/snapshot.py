@@ -4,8 +4,6 @@ A snapshot is one member's bbolt database followed by its SHA-256 (etcdserver/ap
 first page has bbolt's magic number 0xED0CDAED at offset 16 (bbolt/db.go, meta).
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

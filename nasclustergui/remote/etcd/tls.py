@@ -1,7 +1,5 @@
 """Loads the certificates of an etcd profile and diagnoses failed TLS connections."""
 
-from __future__ import annotations
-
 import codecs
 import os
 import socket

@@ -1,7 +1,5 @@
 """Shorthands for `etcdctl txn` commands."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.command import Command

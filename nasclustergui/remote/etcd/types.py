@@ -1,7 +1,5 @@
 """Plain data types for etcd's members. No gRPC types leave `remote/`."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.stored import stored_as

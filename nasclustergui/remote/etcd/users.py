@@ -1,7 +1,5 @@
 """etcd's users, roles and authentication, and a second login for operations that require root."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace

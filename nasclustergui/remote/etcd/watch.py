@@ -1,7 +1,5 @@
 """Watches that survive member failures without losing or repeating events, and the history of a single key."""
 
-from __future__ import annotations
-
 import logging
 import queue
 import threading

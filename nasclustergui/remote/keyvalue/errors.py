@@ -1,7 +1,5 @@
 """Error handling that the drivers of etcd and Consul share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """Keeps a lease alive: an etcd lease or a Consul session."""
 
-from __future__ import annotations
-
 import logging
 import threading
 import time

@@ -1,7 +1,5 @@
 """Plan steps that write keys to either store."""
 
-from __future__ import annotations
-
 from nasclustergui.core.plan import Risk, Step
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.remote.keyvalue.txn import Txn, keys_written_postcondition

@@ -1,7 +1,5 @@
 """The interface that the clients of etcd and Consul share. docs/design/key-value.md lists where they differ."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Protocol
 

@@ -5,8 +5,6 @@ operations, which are always empty here. Consul's command line has no transactio
 which could be neither reviewed nor masked. `nasclustergui consul txn` therefore reads the same format.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import NamedTuple

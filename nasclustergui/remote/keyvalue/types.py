@@ -1,7 +1,5 @@
 """Plain data types for the keys, watches and transactions of a key-value store."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from enum import StrEnum

@@ -3,8 +3,6 @@
 Responses are not saved in recordings for playback.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import ssl

@@ -1,7 +1,5 @@
 """Read the administrator's kubeconfig of a K3s server, and turn it into a TLS context."""
 
-from __future__ import annotations
-
 import base64
 import ssl
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """List a collection of Kubernetes objects once, then keep it current with a watch."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """A client for the SSH agent protocol, for listing keys and signing (draft-ietf-sshm-ssh-agent)."""
 
-from __future__ import annotations
-
 import os
 import socket
 import sys

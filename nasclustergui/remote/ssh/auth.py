@@ -1,7 +1,5 @@
 """SSH authentication with the agent, key files, a password or keyboard-interactive prompts."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import paramiko

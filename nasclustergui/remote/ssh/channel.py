@@ -1,7 +1,5 @@
 """Opens SSH channels and runs commands in them."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import time

@@ -1,7 +1,5 @@
 """Finds, reads and tokenizes ssh_config(5) files the way OpenSSH does."""
 
-from __future__ import annotations
-
 import glob
 import os
 import re

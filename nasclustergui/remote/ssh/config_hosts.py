@@ -1,7 +1,5 @@
 """Lists the hosts in the user's ssh_config, for importing them into a profile."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path

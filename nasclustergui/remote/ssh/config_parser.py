@@ -4,8 +4,6 @@ It follows readconf.c: the first value wins, "Match final" and CanonicalizeHostn
 works within sections. docs/design/ssh.md lists what it does not support.
 """
 
-from __future__ import annotations
-
 import os
 import socket
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Establishes an SSH connection: TCP, jump hosts, handshake, host key check and login."""
 
-from __future__ import annotations
-
 import errno
 import logging
 import re

@@ -1,7 +1,5 @@
 """The ssh_config settings for one host, as resolved by OpenSSH or by the built-in parser."""
 
-from __future__ import annotations
-
 import getpass
 import os
 import re

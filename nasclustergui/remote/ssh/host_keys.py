@@ -1,7 +1,5 @@
 """Strict host key checking with OpenSSH's known_hosts files (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT")."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 import hashlib

@@ -3,8 +3,6 @@
 The formats are described in sshd(8), and in OpenSSH's PROTOCOL.key and PROTOCOL.certkeys.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import time

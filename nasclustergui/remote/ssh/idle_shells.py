@@ -1,7 +1,5 @@
 """Keeps a node's root shells between two commands."""
 
-from __future__ import annotations
-
 import threading
 from typing import TYPE_CHECKING
 

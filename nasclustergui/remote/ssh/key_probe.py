@@ -1,7 +1,5 @@
 """Finds out which keys a node accepts. A server answers that for a public key alone (RFC 4252, section 7)."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack, closing, suppress
 from dataclasses import replace
 from pathlib import Path

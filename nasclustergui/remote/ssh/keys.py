@@ -1,7 +1,5 @@
 """Loads private key files, prompting for a passphrase if needed."""
 
-from __future__ import annotations
-
 import io
 import os
 import stat

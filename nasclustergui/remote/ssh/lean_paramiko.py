@@ -3,8 +3,6 @@
 Where startup time matters, import this before anything else that imports paramiko.
 """
 
-from __future__ import annotations
-
 import sys
 
 

@@ -1,7 +1,5 @@
 """Maintains the SSH connection to each node: connects in the background, detects failures and retries with backoff."""
 
-from __future__ import annotations
-
 import random
 import socket
 import threading

@@ -1,7 +1,5 @@
 """Strips what a login shell prints before it runs our command, such as a welcome message from `.bashrc`."""
 
-from __future__ import annotations
-
 BEGIN_MARKER = b"@nasclustergui-begin\n"
 ECHO_BEGIN_MARKER = f"echo {BEGIN_MARKER.decode().strip()}; "  # The prefix of every command line sent to a node.
 MAX_PREAMBLE_BYTES = 1 << 16

@@ -6,8 +6,6 @@ the shared connection has recovered. A terminal also holds its session for hours
 connection.
 """
 
-from __future__ import annotations
-
 import shlex
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """A node reached over SSH, with one connection that all threads share and a few sessions for commands."""
 
-from __future__ import annotations
-
 import threading
 from contextlib import suppress
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """The SSH connections to all nodes of a cluster, opened in the background by `connect_all`. See docs/design/ssh.md."""
 
-from __future__ import annotations
-
 import ipaddress
 import threading
 import time

@@ -1,7 +1,5 @@
 """A connection to PuTTY's SSH agent on Windows."""
 
-from __future__ import annotations
-
 import threading
 from concurrent.futures import Future
 from importlib import import_module

@@ -4,8 +4,6 @@ A session per command would cost the node an sshd fork and two shells with their
 trip.
 """
 
-from __future__ import annotations
-
 import re
 import secrets
 

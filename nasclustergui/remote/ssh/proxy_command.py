@@ -1,7 +1,5 @@
 """Runs an ssh_config ProxyCommand: a local program whose input and output carry the SSH connection."""
 
-from __future__ import annotations
-
 import atexit
 import os
 import socket

@@ -1,7 +1,5 @@
 """Resolves a host's ssh_config settings with `ssh -G`, falling back to the built-in parser."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -3,8 +3,6 @@
 sudo and PAM log three lines for every call, however short, so a call per query would fill the node's journal.
 """
 
-from __future__ import annotations
-
 import shlex
 import time
 from typing import TYPE_CHECKING

@@ -3,8 +3,6 @@
 The profile overrides ssh_config, which overrides the defaults.
 """
 
-from __future__ import annotations
-
 import getopt
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Formats the route to a host for JSON output, the terminal and the connection test."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable
 from pathlib import Path

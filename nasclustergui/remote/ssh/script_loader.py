@@ -4,8 +4,6 @@ sudo runs a small loader, which reads the command line and replaces itself with 
 are only for the log: they repeat the command with a digest in place of each long argument.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Limits the concurrent sessions on a node's connection, and kills commands that were abandoned."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress

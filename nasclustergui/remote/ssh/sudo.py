@@ -1,7 +1,5 @@
 """Runs commands as root through sudo. The password is sent to its standard input, and only when it prompts for it."""
 
-from __future__ import annotations
-
 import re
 import secrets
 import time

@@ -1,7 +1,5 @@
 """Remembers that sudo has refused a command, so that the checks that could not run are not taken as passed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import NamedTuple

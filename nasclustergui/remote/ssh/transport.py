@@ -5,8 +5,6 @@ second per connection, and its handshake timer outlives the application. Fixing 
 only this module uses.
 """
 
-from __future__ import annotations
-
 import socket
 import threading
 import time

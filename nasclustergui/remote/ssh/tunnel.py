@@ -3,8 +3,6 @@
 All waits use the thread's `current_deadline`, so a timeout or a cancelled job ends them immediately.
 """
 
-from __future__ import annotations
-
 import io
 import threading
 from abc import ABC, abstractmethod

@@ -1,7 +1,5 @@
 """Finds or creates the user's key for installation on a machine."""
 
-from __future__ import annotations
-
 import base64
 import os
 from pathlib import Path

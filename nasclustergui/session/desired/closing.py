@@ -1,7 +1,5 @@
 """End a plan by meeting the needs that it has caused. Runs in worker threads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from dataclasses import replace

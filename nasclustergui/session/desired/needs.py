@@ -1,7 +1,5 @@
 """Read what the nodes lack, and plan to add it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import partial

@@ -1,7 +1,5 @@
 """Update the nodes' list of probes without asking. Runs in worker threads. See docs/design/desired-state.md."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.errors import NasError

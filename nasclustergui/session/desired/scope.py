@@ -1,7 +1,5 @@
 """Which needs a plan meets when it ends, and how it announces that. No I/O."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """Compare this workstation's profile and known host keys with the cluster's node list. Reads only local files."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

@@ -3,8 +3,6 @@
 The list is computed when the step runs, since a removal can take days, and nodes may go offline meanwhile.
 """
 
-from __future__ import annotations
-
 import shlex
 from base64 import b64decode
 from collections.abc import Sequence

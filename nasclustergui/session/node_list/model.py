@@ -1,7 +1,5 @@
 """The cluster's node list, its file format, and the events that change it. No I/O."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

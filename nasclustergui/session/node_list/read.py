@@ -1,7 +1,5 @@
 """Read the node list, and what belongs in it, over the connections that this workstation trusts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from functools import partial

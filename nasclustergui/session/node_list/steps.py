@@ -1,7 +1,5 @@
 """The plan steps that write the node list, and that trust the host keys in it."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Tell the status what this workstation has missed, without reading the node list at every scan."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.core.errors import NasError

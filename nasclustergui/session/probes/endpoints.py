@@ -1,7 +1,5 @@
 """Collects the endpoints of all subsystems. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 

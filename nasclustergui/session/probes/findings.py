@@ -1,7 +1,5 @@
 """Holds the latest result of each probe, and the causes that were found for failures."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Finds paths between nodes that lose large packets. Connections then open, but hang as soon as they carry data."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 

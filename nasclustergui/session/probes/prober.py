@@ -1,7 +1,5 @@
 """Schedules the probes of one cluster, and records their results."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections import Counter

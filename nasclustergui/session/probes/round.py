@@ -1,7 +1,5 @@
 """One round of probes: a first attempt, a second one for each miss, and meanwhile the search for causes."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Chooses where each probe runs, runs it there, and decides which misses count as failures."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace

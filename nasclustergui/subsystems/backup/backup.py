@@ -1,7 +1,5 @@
 """What a cluster backup saves of the backup jobs: their settings, credentials and timers, and the runner."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

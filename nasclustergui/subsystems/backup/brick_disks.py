@@ -1,7 +1,5 @@
 """Find the file systems that would be lost together with a brick."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 from pathlib import PurePosixPath

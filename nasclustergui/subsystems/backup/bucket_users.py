@@ -1,7 +1,5 @@
 """Tell a plan that revokes an S3 key or deletes objects which backup jobs depend on them."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.object_storage import access_key_resource, bucket_resource

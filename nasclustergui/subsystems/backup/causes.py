@@ -1,7 +1,5 @@
 """Explain the runner's cause codes."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, join_sentences
 from nasclustergui.core.text import printable

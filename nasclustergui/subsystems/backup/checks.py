@@ -1,7 +1,5 @@
 """The postconditions of backup plans."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.check import Check

@@ -1,7 +1,5 @@
 """The tables and details of jobs, runs and backups, shared by the window and the command line."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, join_sentences

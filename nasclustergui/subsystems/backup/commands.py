@@ -1,7 +1,5 @@
 """The runner's files, units and commands on a node."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Let the jobs follow a directory that moves to another volume."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 

@@ -1,7 +1,5 @@
 """Configuration drift: runners that differ from the one shipped with the application."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

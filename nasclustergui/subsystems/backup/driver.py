@@ -1,7 +1,5 @@
 """Follow a backup or a drill that a plan has started."""
 
-from __future__ import annotations
-
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError, NodeError, OutcomeUnknown, ServiceDown

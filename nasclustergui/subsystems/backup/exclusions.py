@@ -1,7 +1,5 @@
 """Which files an exclusion matches, by restic's rules, in a sample of a job's sources."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace

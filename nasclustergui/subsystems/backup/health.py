@@ -1,7 +1,5 @@
 """The problems and events of backup jobs. Without jobs, only failover volumes are a problem."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Take a leaving node out of its backup jobs. A joining node runs none until a job names it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.events import Problem, Severity

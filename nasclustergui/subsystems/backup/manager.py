@@ -1,7 +1,5 @@
 """Read the backup jobs of all nodes, and run the steps that use a repository."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Backup jobs and their results. The field names are those of the files on the nodes; times are Unix times."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import astuple, dataclass, field, replace
 from enum import StrEnum

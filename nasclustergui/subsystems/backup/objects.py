@@ -1,7 +1,5 @@
 """The backup jobs, which depend on the volumes and shares that they copy and on the nodes that run them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Problem

@@ -1,7 +1,5 @@
 """Read the nodes' jobs, a job's credentials and repository, and the disks that can be a target."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

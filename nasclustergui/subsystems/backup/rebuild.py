@@ -1,7 +1,5 @@
 """Give a rebuilt node its backup jobs again, and a replacement those of the former node."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import partial

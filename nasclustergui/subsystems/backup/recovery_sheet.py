@@ -1,7 +1,5 @@
 """The recovery sheet: everything that is needed to restore a job's backups with restic alone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace

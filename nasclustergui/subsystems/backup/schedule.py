@@ -1,7 +1,5 @@
 """Schedules as the user writes them: "off", "hourly", "01:00" or "Sun 05:00"."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

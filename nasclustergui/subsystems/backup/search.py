@@ -1,7 +1,5 @@
 """What the search finds on the Backup jobs tab."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.actions import action_items, object_action_items

@@ -1,7 +1,5 @@
 """The backup jobs in the output of `status` and `backup list`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.console.table import print_table

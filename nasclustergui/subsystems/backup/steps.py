@@ -1,7 +1,5 @@
 """The steps that bring the nodes in line with a job's settings."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

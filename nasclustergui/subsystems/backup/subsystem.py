@@ -1,7 +1,5 @@
 """The backup subsystem's interface to the rest of the application."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.errors import InvalidInput

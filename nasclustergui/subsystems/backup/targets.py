@@ -1,7 +1,5 @@
 """Parse and format the address of a repository."""
 
-from __future__ import annotations
-
 import re
 from urllib.parse import SplitResult, urlsplit
 

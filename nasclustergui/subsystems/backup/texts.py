@@ -1,7 +1,5 @@
 """Describe jobs and runs, for both the window and the command line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import asdict
 

@@ -1,7 +1,5 @@
 """The defaults of a new job, and the checks of a job's settings."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The actions of the Load balancer page. "balancer.ID:SUBJECT" starts one from any view."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

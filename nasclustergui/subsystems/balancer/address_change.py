@@ -1,7 +1,5 @@
 """Replace a node's address in HAProxy's servers and listeners, and in keepalived's unicast peers."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _

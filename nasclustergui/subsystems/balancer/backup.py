@@ -1,7 +1,5 @@
 """What a cluster backup saves of HAProxy and keepalived."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.machines.programs.catalog import BACKEND_SYNC_AGENT

@@ -1,7 +1,5 @@
 """The status badges of load balancers and their servers."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import format_count, format_duration
 from nasclustergui.subsystems.balancer.health import describe_failure

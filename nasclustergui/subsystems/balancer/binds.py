@@ -1,7 +1,5 @@
 """What a probe has to know about the addresses of HAProxy's frontends. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache

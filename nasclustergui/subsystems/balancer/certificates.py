@@ -1,7 +1,5 @@
 """Expiry of the TLS certificates that HAProxy uses."""
 
-from __future__ import annotations
-
 import re
 from calendar import timegm
 from collections.abc import Iterable, Iterator

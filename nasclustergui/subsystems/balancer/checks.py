@@ -1,7 +1,5 @@
 """The preconditions and postconditions of HAProxy and keepalived steps."""
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from collections.abc import Iterable
 from dataclasses import dataclass

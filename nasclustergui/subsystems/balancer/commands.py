@@ -3,8 +3,6 @@
 Nothing is installed on the node.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from functools import partial

@@ -1,7 +1,5 @@
 """Have HAProxy and keepalived check the files with which they would start next."""
 
-from __future__ import annotations
-
 import time
 from functools import partial
 from typing import NamedTuple

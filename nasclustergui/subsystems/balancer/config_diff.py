@@ -1,7 +1,5 @@
 """The differences between two configuration files, in a form that is safe to show."""
 
-from __future__ import annotations
-
 from difflib import unified_diff
 
 from nasclustergui.core.masking import mask_secret_patterns

@@ -1,7 +1,5 @@
 """Translate a `BalancerSpec` into HAProxy directives, and validate it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Find HAProxy and keepalived on nodes that the profile does not list as HAProxy nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Parse haproxy.cfg into sections, lines and words."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Functions that monitor the effect of a plan step."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from nasclustergui.core.errors import NasError

@@ -1,7 +1,5 @@
 """Edit haproxy.cfg. Each edit changes only the lines concerned and preserves every other byte."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import fields, replace
 

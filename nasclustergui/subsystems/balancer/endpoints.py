@@ -1,7 +1,5 @@
 """HAProxy's frontends and the virtual IPs as endpoints. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from ipaddress import ip_address

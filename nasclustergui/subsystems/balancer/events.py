@@ -1,7 +1,5 @@
 """Events of load balancers and virtual IPs between two consecutive states."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.clock import wall_time

@@ -1,7 +1,5 @@
 """Choose the probe that suits a frontend's protocol and rules. No I/O."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

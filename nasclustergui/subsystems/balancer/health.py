@@ -1,7 +1,5 @@
 """Problems of load balancers and virtual IPs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency, sort_by_severity

@@ -1,7 +1,5 @@
 """The impact of node failures on load balancers and virtual IPs, for `Subsystem.impact`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, ngettext, summarize_names

@@ -1,7 +1,5 @@
 """Load balancer steps for a node that joins, is drained or leaves, so that clients are redirected first. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 

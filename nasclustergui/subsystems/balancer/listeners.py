@@ -1,7 +1,5 @@
 """TCP listen addresses, and whether they overlap."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Read all HAProxy nodes in parallel and run plan steps on them."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Mapping
 from dataclasses import replace

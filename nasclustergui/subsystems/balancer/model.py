@@ -1,7 +1,5 @@
 """Frozen data types that describe load balancers and virtual IPs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, fields

@@ -1,7 +1,5 @@
 """The load balancers' parts of each node."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, pgettext

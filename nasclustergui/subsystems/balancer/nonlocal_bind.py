@@ -1,7 +1,5 @@
 """The `ip_nonlocal_bind` kernel setting, which HAProxy needs to start while a virtual IP is on another node."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Load balancers, which depend on their servers, their HAProxy nodes and the service that they follow."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
 

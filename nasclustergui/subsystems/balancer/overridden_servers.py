@@ -4,8 +4,6 @@ This is caused by `set server … addr`, or by a server state file, whose ports 
 reload.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The load balancers on the Overview: their tile, summary and charts."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from math import nan
 

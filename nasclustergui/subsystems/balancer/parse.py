@@ -1,7 +1,5 @@
 """Parse the output of the HAProxy nodes and merge it into one state. No I/O."""
 
-from __future__ import annotations
-
 import csv
 import re
 from collections import Counter

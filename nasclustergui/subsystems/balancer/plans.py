@@ -5,8 +5,6 @@ still serves clients. A failed plan leaves nothing behind: every node is told to
 itself unless the configuration is confirmed in time.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

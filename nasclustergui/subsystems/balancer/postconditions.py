@@ -1,7 +1,5 @@
 """The postconditions of HAProxy and keepalived plans: their checks with a description."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from nasclustergui.core.i18n import _, summarize_names

@@ -1,7 +1,5 @@
 """How the load balancers stop when a node or the whole cluster is shut down."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator
 

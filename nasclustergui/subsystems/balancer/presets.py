@@ -1,7 +1,5 @@
 """Load balancer presets for typical NAS services, with notes on their limitations."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The part of the profile form that lists the HAProxy nodes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Interpret haproxy.cfg: its load balancers and servers, and the errors that HAProxy would report."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache

@@ -3,8 +3,6 @@
 A comment below the priority records the earlier value, so that any administrator can restore it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

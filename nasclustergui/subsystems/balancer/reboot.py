@@ -1,7 +1,5 @@
 """Checks on the nodes before a reboot, and the conditions that rolling maintenance waits for afterwards."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Restore a rebuilt node as an HAProxy node, a VRRP router and a server. See docs/design/rebuild.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

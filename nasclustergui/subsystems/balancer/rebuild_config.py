@@ -1,7 +1,5 @@
 """Derive the HAProxy and keepalived configurations for a rebuilt node from those of the survivors. No I/O."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence

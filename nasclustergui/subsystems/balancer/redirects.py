@@ -1,7 +1,5 @@
 """HAProxy's addresses whose clients the packet filter sends elsewhere, as K3s does for its host ports."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 

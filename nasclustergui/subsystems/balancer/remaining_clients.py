@@ -1,7 +1,5 @@
 """The clients that a drain does not move: those with a request in progress or with a sticky session. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from functools import lru_cache
 

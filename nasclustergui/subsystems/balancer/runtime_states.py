@@ -1,7 +1,5 @@
 """The states and weights that servers were given at runtime, which HAProxy loses when it restarts. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.command import Command

@@ -3,8 +3,6 @@
 Days may have passed, so unlike the maintenance's own undo, the plan names each change and restores no health status.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import NamedTuple

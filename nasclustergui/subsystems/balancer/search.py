@@ -1,7 +1,5 @@
 """What the search finds on the Load balancer page: load balancers, servers, virtual IPs and their actions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from nasclustergui.core.actions import RowAction, action_items

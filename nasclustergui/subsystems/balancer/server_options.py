@@ -1,7 +1,5 @@
 """Derive the `server` line of a new server from those of the same backend, adapting server-specific options."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Pure functions that plan starting and stopping HAProxy on one node."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -2,8 +2,6 @@
 to plans.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 

@@ -1,7 +1,5 @@
 """Load balancers as command-line tables and as JSON data."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The load balancer subsystem's interface to the rest of the application. It imports its hooks on first use."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, Any
 

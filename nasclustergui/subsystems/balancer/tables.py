@@ -1,7 +1,5 @@
 """Text tables of frontends, queues and certificates, for the command line and the window."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, format_count, format_date, format_duration, format_size

@@ -1,7 +1,5 @@
 """The virtual IPs, the HAProxy nodes and the backends as rows of the topology."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

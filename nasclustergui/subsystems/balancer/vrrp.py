@@ -1,7 +1,5 @@
 """Parse and edit the virtual IPs in keepalived.conf. Edits preserve every byte of unrelated lines."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 If they differ, the routers ignore each other and all claim the address.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Plan the failover test, in which the holder of a virtual IP simulates a failure for a few seconds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.check import with_preconditions

@@ -3,8 +3,6 @@
 See "Virtual IPs" in docs/design/maintenance.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple

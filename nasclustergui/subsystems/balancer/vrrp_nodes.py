@@ -1,7 +1,5 @@
 """Commands for keepalived on the nodes, and the parsing of their output into virtual IPs."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from contextlib import suppress

@@ -4,8 +4,6 @@ Nodes whose files disagree about a virtual IP ignore each other and all claim it
 instance from the standby nodes first, then changes the holder, and finally adds the standby nodes again.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace

@@ -4,8 +4,6 @@ A node sends its configuration as one text, in which each included file follows 
 comment lines. `prepend_config_id_marker` adds the ID that conditionals are compared with as a comment at the top.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """The operations that the tables of the Ceph page offer, by tab."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.actions import RowAction, dialogs_in

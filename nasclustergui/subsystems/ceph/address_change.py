@@ -1,7 +1,5 @@
 """Ceph's part in a change of address. Its own nodes are refused, so only the port filter knows the old one."""
 
-from __future__ import annotations
-
 from nasclustergui.core.job import Job
 from nasclustergui.machines.references import ServiceFiles
 from nasclustergui.subsystem import Cluster

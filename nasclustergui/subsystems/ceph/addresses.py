@@ -1,7 +1,5 @@
 """Parse the network addresses in Ceph's maps."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace

@@ -3,8 +3,6 @@
 `ceph osd ok-to-stop` is not used, because some releases approve a stop that blocks I/O.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.subsystems.ceph.model import CephState, PlacementGroups, Pool

@@ -1,7 +1,5 @@
 """The status of Ceph's objects, as shown in tables, the topology and on the Nodes page."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """Check that a node's Ceph daemons could start again: their units, configuration, devices and keys."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence

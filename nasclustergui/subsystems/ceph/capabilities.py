@@ -1,7 +1,5 @@
 """Parse the monitor and OSD capabilities of a key, and evaluate them as Ceph's MonCap and OSDCap do. No I/O."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

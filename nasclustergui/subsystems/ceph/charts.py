@@ -1,7 +1,5 @@
 """Ceph's charts on the Metrics page and the Health tab."""
 
-from __future__ import annotations
-
 from math import nan
 
 from nasclustergui.core.i18n import _

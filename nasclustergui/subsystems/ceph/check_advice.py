@@ -1,7 +1,5 @@
 """What Ceph's health checks mean, and what to do about them."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import N_, _

@@ -1,7 +1,5 @@
 """Headlines and advice for Ceph's health checks that name the objects concerned."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

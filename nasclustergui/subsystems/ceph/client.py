@@ -1,7 +1,5 @@
 """Query Ceph through one long-lived `ceph` process, with a time limit and fail-over between the admin nodes."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import time

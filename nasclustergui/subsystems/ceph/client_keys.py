@@ -1,7 +1,5 @@
 """Find client keys that cannot access any pool. The probes use the admin key, so they would not notice."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

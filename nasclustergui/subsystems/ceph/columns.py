@@ -1,7 +1,5 @@
 """The columns of Ceph's tables, for both the window and the command line."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from functools import partial

@@ -1,7 +1,5 @@
 """Build `ceph`, `rbd` and `rados` commands, using the programs that the profile names."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from functools import cache

@@ -1,7 +1,5 @@
 """What `cluster upgrade` corrects in a Ceph cluster that an earlier release has set up."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

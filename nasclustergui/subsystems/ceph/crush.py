@@ -1,7 +1,5 @@
 """Work out from the CRUSH map which OSDs each rule can choose."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

@@ -3,8 +3,6 @@
 CRUSH chooses buckets pseudo-randomly. Choosing the poorest and the richest ones gives the range of its results.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

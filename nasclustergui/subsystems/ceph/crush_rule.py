@@ -1,7 +1,5 @@
 """A rule of the CRUSH map."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

@@ -1,7 +1,5 @@
 """Find the capabilities that a daemon's key lacks. A running daemon keeps those with which it has logged in."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from nasclustergui.subsystems.ceph.capabilities import CapabilityGrant, parse_grants

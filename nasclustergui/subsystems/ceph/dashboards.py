@@ -1,7 +1,5 @@
 """The scrape target and the Grafana dashboards for the manager's Prometheus module."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.dashboards import RATE_INTERVAL, GrafanaDashboard, GrafanaPanel, MetricsEndpoint

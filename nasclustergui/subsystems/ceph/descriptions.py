@@ -1,7 +1,5 @@
 """What the detail pages of Ceph's rows show besides their cells."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.objects import node_paths
 from nasclustergui.core.text import printable

@@ -1,7 +1,5 @@
 """The safeguards that Ceph's nodes must have."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """Find out why a pool does not respond, by contacting each OSD from each node that has OSDs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

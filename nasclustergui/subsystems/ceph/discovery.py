@@ -1,7 +1,5 @@
 """Find Ceph on the nodes, the command that reaches it, and the daemons that the profile does not cover."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """What Ceph's clients use: monitors and pools, each with its probes. CephFS and the gateways add theirs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """What has changed in Ceph between two readings. Health checks reach the timeline as problems."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Event, Severity

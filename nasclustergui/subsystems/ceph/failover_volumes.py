@@ -1,7 +1,5 @@
 """Recognize what failover volumes own in Ceph, and refuse to change it. The `check_…` functions raise InvalidInput."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from nasclustergui.core.errors import InvalidInput

@@ -13,8 +13,6 @@
 | `checks` | | The checks of its plans |
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import cache
 from importlib import import_module

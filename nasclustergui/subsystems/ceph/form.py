@@ -1,7 +1,5 @@
 """The base class of Ceph's dialogs."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 
 from nasclustergui.subsystems.ceph.manager import CephManager

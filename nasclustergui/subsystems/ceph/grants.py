@@ -1,7 +1,5 @@
 """Who reaches the buckets and the CephFS file systems."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The problems of a Ceph cluster: its own health checks, and what those do not report or report late."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency

@@ -1,7 +1,5 @@
 """Ask the nodes for their addresses, their mapped images, their object gateways and their safeguards."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """List RBD images. `rbd` talks to the OSDs, so it can hang while the monitors still answer."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

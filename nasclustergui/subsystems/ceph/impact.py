@@ -1,7 +1,5 @@
 """The effects of node and disk failures on Ceph's monitors, pools and services."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import combinations

@@ -1,7 +1,5 @@
 """List the images, the nodes' mappings and the clients' capabilities in the background."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from typing import NamedTuple

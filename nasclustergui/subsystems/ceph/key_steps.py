@@ -1,7 +1,5 @@
 """The step that deletes a key of a client or a daemon."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step
 from nasclustergui.subsystems.ceph.cephfs.checks import KeyAbsent

@@ -1,7 +1,5 @@
 """Ceph's part of the plans that drain, undrain or remove a node."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import closing
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Keep what is slow to list up to date, without ever delaying a poll."""
 
-from __future__ import annotations
-
 import threading
 import time
 from abc import ABC, abstractmethod

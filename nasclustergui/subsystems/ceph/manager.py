@@ -1,7 +1,5 @@
 """Read Ceph's state and run the steps of its plans."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The contact probe of daemons that speak Ceph's own protocol."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -3,8 +3,6 @@
 Sizes are in bytes. A `node` is a name from the profile, or "" if the daemon's host could not be matched to one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Ceph's daemons and mapped images on the Nodes page."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

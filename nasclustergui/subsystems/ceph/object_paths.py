@@ -1,7 +1,5 @@
 """The paths of Ceph's objects. Pages that load at startup import this instead of `objects`, which is slow to load."""
 
-from __future__ import annotations
-
 from nasclustergui.core.resource_paths import resource_path
 
 

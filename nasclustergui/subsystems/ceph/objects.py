@@ -1,7 +1,5 @@
 """Ceph's objects and what they depend on: images, buckets and file systems on pools, pools on OSDs, OSDs on nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Turn the JSON answers of Ceph 16 to 20 into a state."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

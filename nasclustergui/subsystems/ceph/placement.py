@@ -1,7 +1,5 @@
 """Pools whose CRUSH rule cannot place all copies, or not apart. Ceph reports some of these as healthy."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency

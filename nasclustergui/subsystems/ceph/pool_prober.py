@@ -1,7 +1,5 @@
 """Probe pools through one long-lived librados client, because starting one costs far more than a probe."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import threading

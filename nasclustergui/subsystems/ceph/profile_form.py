@@ -1,7 +1,5 @@
 """The part of the profile form that says where and how Ceph is queried."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from PySide6.QtWidgets import QLineEdit

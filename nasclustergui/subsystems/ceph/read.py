@@ -1,7 +1,5 @@
 """Poll the monitors and the manager. The large maps are fetched again only when they have changed."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
 from dataclasses import replace

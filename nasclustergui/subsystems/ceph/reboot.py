@@ -1,7 +1,5 @@
 """Ceph's live checks before a reboot, and what a rolling maintenance waits for afterwards."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial

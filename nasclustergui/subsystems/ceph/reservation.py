@@ -1,7 +1,5 @@
 """Keep the space that the failover volumes may still fill. They hang if other pools take it. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

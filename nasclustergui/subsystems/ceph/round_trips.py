@@ -1,7 +1,5 @@
 """Collect what the round trips of S3 and CephFS need. Those of the pools need nothing."""
 
-from __future__ import annotations
-
 from nasclustergui.core.job import Job
 from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.ceph.features import feature_functions

@@ -1,7 +1,5 @@
 """The effects of node failures on CephFS's metadata servers and on the object gateways."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.i18n import _

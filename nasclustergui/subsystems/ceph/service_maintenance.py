@@ -1,7 +1,5 @@
 """The part of the metadata servers and the object gateways in a rolling maintenance."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """Ceph's part of the `status` command."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

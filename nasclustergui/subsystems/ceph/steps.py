@@ -1,7 +1,5 @@
 """Build plan steps that run Ceph's tools on the node that answered the last reading."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.command import Command

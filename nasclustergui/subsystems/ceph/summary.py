@@ -1,7 +1,5 @@
 """The cluster's key figures as text, for the Health tab and `ceph status`."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The base class of the tabs of the Ceph page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any
 

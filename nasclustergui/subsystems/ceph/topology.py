@@ -1,7 +1,5 @@
 """Ceph on the Overview page: its rows in the topology, the pools' capacity and its total."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import NasError

@@ -1,7 +1,5 @@
 """Check the names and sizes that users enter, and look up the objects that they name."""
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core import units

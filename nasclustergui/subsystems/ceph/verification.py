@@ -1,7 +1,5 @@
 """Compare what Ceph reports with what a postcondition expects."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Find out what the ACL token may read. Without rights, Consul's lists are empty and not refused."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 from nasclustergui.core.job import Job

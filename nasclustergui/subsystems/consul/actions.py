@@ -1,7 +1,5 @@
 """The actions of the Consul page."""
 
-from __future__ import annotations
-
 from nasclustergui.core.actions import RowAction, dialogs_in
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.consul.coordination.plans import plan_release

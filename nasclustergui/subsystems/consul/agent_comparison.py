@@ -1,7 +1,5 @@
 """Compare a reading with what the nodes' own agents say, to find an outdated catalog or a split cluster."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Sequence
 from dataclasses import replace

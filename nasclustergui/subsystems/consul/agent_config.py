@@ -1,7 +1,5 @@
 """Read an agent's settings from its command line and its configuration files, in JSON or HCL."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping, Sequence

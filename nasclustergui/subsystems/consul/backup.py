@@ -1,7 +1,5 @@
 """Save Consul's agents and a snapshot, and start all servers from it with their former IDs."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections.abc import Iterator, Mapping

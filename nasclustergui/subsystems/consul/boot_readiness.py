@@ -1,7 +1,5 @@
 """Check whether a running agent would start and rejoin with the unit and the files that are now on its disk."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Mapping
 from pathlib import PurePosixPath

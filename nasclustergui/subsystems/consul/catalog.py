@@ -1,7 +1,5 @@
 """Read the catalog's nodes, instances and checks. They are transferred only when their index has changed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Checks of Consul's catalog, agents, sessions and locks. An agent updates the catalog in the background."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Annotated
 

@@ -4,8 +4,6 @@ They are commands of this program, which knows the token and reaches the agents 
 therefore needs neither a token nor certificates.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field

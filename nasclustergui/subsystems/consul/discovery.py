@@ -1,7 +1,5 @@
 """Find the agents of a Consul datacenter, and report those that are not checked."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace

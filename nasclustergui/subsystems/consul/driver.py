@@ -1,7 +1,5 @@
 """Send the requests of plan steps. The features' drivers verify them."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
 from nasclustergui.remote.keyvalue.errors import translate_ambiguous_errors

@@ -1,7 +1,5 @@
 """The modules that run and wait for the steps of Consul plans."""
 
-from __future__ import annotations
-
 from nasclustergui.session.driver_tables import DriverTables
 
 DRIVERS = DriverTables(

@@ -1,7 +1,5 @@
 """Consul's HTTP API and its DNS interface as endpoints, and how the API's probes run."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Timeline events. Faults reach the timeline as problems."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Event, Severity

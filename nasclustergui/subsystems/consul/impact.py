@@ -1,7 +1,5 @@
 """The effect of node failures on Consul's quorum and on the registered services."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from nasclustergui.core.i18n import _, summarize_names

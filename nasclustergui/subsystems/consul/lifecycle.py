@@ -1,7 +1,5 @@
 """Consul's part of the plans that drain a node of the cluster, undrain it or remove it."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Risk

@@ -1,7 +1,5 @@
 """Read Consul through the agents of the profile, and run the steps of its plans."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The state of one Consul datacenter. Nodes have Consul's names; `profile_node` is the name in the profile, or ""."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Find the profile's node for each of Consul's nodes and servers."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """What Consul contributes to the status of the profile's nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from nasclustergui.core.i18n import _

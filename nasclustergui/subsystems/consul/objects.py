@@ -1,7 +1,5 @@
 """Consul's services, which depend on the nodes of their instances."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Problem

@@ -1,7 +1,5 @@
 """Turn the responses of Consul's API into the model. Unknown fields are ignored, and any list may be null."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

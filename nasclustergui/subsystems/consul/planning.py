@@ -1,7 +1,5 @@
 """What Consul's plans share: steps, and the conditions under which something can be changed."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Collection, Iterator
 

@@ -1,7 +1,5 @@
 """How Consul stops when the whole cluster is shut down."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

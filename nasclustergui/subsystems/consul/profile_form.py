@@ -1,7 +1,5 @@
 """The Consul section of the profile form."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

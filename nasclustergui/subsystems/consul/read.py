@@ -1,7 +1,5 @@
 """Query a datacenter."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Ask the agents themselves before and after a reboot: the gossip pool and the catalog lag behind by seconds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Check that the voters that remain during a reboot could keep the quorum. `impact` reports if there are too few."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Sequence
 from functools import partial

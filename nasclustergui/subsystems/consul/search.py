@@ -1,7 +1,5 @@
 """What the search finds on the Consul page."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

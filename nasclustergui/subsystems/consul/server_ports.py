@@ -1,7 +1,5 @@
 """Test the connections between the servers. Autopilot sees only those that the leader opens."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection
 from functools import partial

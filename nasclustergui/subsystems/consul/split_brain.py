@@ -1,7 +1,5 @@
 """Keep plans from writing keys while Consul is split into separate clusters."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection
 

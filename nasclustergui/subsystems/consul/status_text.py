@@ -1,7 +1,5 @@
 """The state for the `status` command, and as JSON, whose names are stable."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.console.table import pick_by_json_names, print_table

@@ -1,7 +1,5 @@
 """The Consul subsystem's interface to the rest of the application. Its hooks are imported only where it is used."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.errors import InvalidInput

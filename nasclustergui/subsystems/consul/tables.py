@@ -1,7 +1,5 @@
 """The tables of the Consul page and of the command line."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from enum import StrEnum
 from typing import Any

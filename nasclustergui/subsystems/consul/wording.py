@@ -1,7 +1,5 @@
 """Status badges and sentences that the page, the command line and the overall status share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.i18n import _, ngettext, summarize_names

@@ -1,7 +1,5 @@
 """Make swarm nodes advertise their new addresses. They keep their IDs and labels."""
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Iterator, Mapping, Sequence

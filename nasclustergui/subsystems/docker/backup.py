@@ -1,7 +1,5 @@
 """Save and restore the swarm: each node's identity, and the managers' Raft logs with services and secrets."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The status badges, icons and type names of Docker's objects."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.docker.crash_loops import crash_loops
 from nasclustergui.subsystems.docker.health import (

@@ -4,8 +4,6 @@ A bind mount keeps whatever was at its source when the container started. If a s
 not at all, the container uses the directory beneath the mount point, and Docker reports nothing.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple

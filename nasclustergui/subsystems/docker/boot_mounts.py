@@ -1,7 +1,5 @@
 """Find containers that Docker would start at boot before their data's file system is mounted, or without it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import TYPE_CHECKING
 

@@ -4,8 +4,6 @@ The names and variables are those of `CephContainer` in cephadm 16.2.15.
 Sidecars follow `DaemonSubIdentity` in cephadmlib/daemon_identity.py (commit 0fae380e).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """The preconditions and postconditions of Docker plans."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import shlex

@@ -1,7 +1,5 @@
 """Build `docker` command lines for the nodes, and mask the secrets in them."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Sequence

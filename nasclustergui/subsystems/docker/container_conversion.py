@@ -1,7 +1,5 @@
 """Convert a standalone container into a service, and report what cannot be carried over."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

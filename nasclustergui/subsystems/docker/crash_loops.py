@@ -1,7 +1,5 @@
 """Find services whose tasks keep failing. Docker shows them as complete whenever a new task has just started."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple

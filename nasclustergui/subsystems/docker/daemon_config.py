@@ -1,7 +1,5 @@
 """Check that the Docker daemon would start again with the same data. It reads daemon.json only at startup."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections.abc import Iterator, Mapping

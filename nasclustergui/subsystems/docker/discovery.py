@@ -4,8 +4,6 @@ A `CoverageGap` is something on the nodes that the application cannot check, suc
 respond.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any

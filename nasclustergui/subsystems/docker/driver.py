@@ -4,8 +4,6 @@
 `DockerManager` calls it after the step's command, passing `read`, which returns a fresh state.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 

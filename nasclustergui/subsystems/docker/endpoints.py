@@ -1,7 +1,5 @@
 """The published TCP ports of services and standalone containers, and why the routing mesh may fail."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Translate Docker's error messages into plain explanations with advice."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Events of the swarm and its services, found by comparing two consecutive states."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.clock import wall_time

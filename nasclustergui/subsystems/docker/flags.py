@@ -5,8 +5,6 @@ Every value is normalized to one spelling, whether it comes from the user, the A
 values compare equal.
 """
 
-from __future__ import annotations
-
 import csv
 import json
 import re

@@ -1,7 +1,5 @@
 """Problems of the swarm, its services and each node's engine."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

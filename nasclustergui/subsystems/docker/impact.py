@@ -1,7 +1,5 @@
 """The impact of node failures on services and containers, for `Subsystem.impact`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The swarm's part of the plans that add a node to the cluster, drain it, undrain it or remove it. No I/O."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _

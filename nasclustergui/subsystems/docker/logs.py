@@ -1,7 +1,5 @@
 """Read the logs of services and containers from Docker's streams, and split them into lines."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Query Docker on all nodes in parallel, and one manager for the swarm."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -1,7 +1,5 @@
 """Frozen data types that describe the Docker engine of each node and the swarm at one point in time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum

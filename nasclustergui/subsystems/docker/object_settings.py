@@ -1,7 +1,5 @@
 """The immutable settings of networks, volumes and configs, in a comparable form."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Swarm services, which depend on their networks, data and nodes, and standalone containers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Problem

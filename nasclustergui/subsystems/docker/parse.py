@@ -1,7 +1,5 @@
 """Parse the responses of the Docker daemons (API 1.41) and merge them into one state. No I/O."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence

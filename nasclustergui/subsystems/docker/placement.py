@@ -1,7 +1,5 @@
 """Predict where tasks can run, following the rules of Docker's scheduler."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Find the volume and logging plugins that a task needs and a node lacks. The swarm does not schedule it there."""
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING
 

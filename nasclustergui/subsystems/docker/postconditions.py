@@ -1,7 +1,5 @@
 """The descriptions and timeouts of the postconditions in `checks.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Find what Docker would not restore after a reboot, and what rolling maintenance must still wait for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import TYPE_CHECKING

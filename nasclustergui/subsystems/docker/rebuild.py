@@ -1,7 +1,5 @@
 """Give a rebuilt node its place in the swarm. See docs/design/rebuild.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

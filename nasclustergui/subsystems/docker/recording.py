@@ -3,8 +3,6 @@
 They can contain application data, so the application never records them by itself. The demo recording has them.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress

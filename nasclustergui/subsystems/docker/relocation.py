@@ -3,8 +3,6 @@
 Docker's scheduler checks only the plugins. Otherwise it assigns the task, and the node then rejects it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from enum import Enum
 from functools import partial

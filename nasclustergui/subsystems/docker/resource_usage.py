@@ -1,7 +1,5 @@
 """The CPU and memory usage of containers, read for all of them at once from a node's control groups."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace

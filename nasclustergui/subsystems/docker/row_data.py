@@ -1,7 +1,5 @@
 """The row keys and row data that the tables share with their actions and the search."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.subsystems.docker.model import Container, DockerObject

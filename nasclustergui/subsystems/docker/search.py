@@ -1,7 +1,5 @@
 """What the search finds on the Docker Swarm page: services, stacks, standalone containers and their actions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

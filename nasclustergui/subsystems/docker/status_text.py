@@ -1,7 +1,5 @@
 """Docker's state as command-line tables and as JSON data. Both have the same fields, and the JSON names are stable."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The Docker subsystem's interface to the rest of the application. It stays invisible in a cluster without Docker."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from math import nan
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """The swarm as a row of the Overview page's topology diagram, optionally with simulated node failures."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, ngettext

@@ -1,7 +1,5 @@
 """The row actions that change a resource."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Save DRBD's resources, and bring them up on their own disks. DRBD's handshake decides which copy is newer."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

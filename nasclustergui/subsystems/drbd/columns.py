@@ -1,7 +1,5 @@
 """The rows and columns of the resource table, for the window and the command line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The commands that change a resource on a node."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell

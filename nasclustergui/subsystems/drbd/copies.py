@@ -1,7 +1,5 @@
 """How many copies of the resources are online."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from nasclustergui.core.impact import DataCopies

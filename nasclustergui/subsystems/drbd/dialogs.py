@@ -1,7 +1,5 @@
 """The base classes of the dialogs that change a resource."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QSize

@@ -1,7 +1,5 @@
 """Refuse plans, or make them destructive, while the copies of a resource differ."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.check import with_preconditions

@@ -4,8 +4,6 @@ A verification only marks the blocks that differ. The next resync, whatever star
 node that has newer data, usually the primary. That node may be the one with the damaged disk.
 """
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.drbd.model import Resource

@@ -1,7 +1,5 @@
 """Find DRBD on nodes that the profile does not list as DRBD nodes, and find their peers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Differences between the nodes' configuration files. Layout, comments and file names do not count."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

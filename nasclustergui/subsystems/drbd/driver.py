@@ -1,7 +1,5 @@
 """Wait for the resync that a step has started."""
 
-from __future__ import annotations
-
 import time
 
 from nasclustergui.core.errors import NasError

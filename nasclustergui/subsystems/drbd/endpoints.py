@@ -1,7 +1,5 @@
 """The mounted file systems as endpoints, and the directories for their round trips."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Parse the output of `drbdsetup events2 --now --statistics`, and the roles and progress in /proc/drbd."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """The details of a resource or of one of its nodes, as names and values."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_day_and_time, format_size
 from nasclustergui.subsystems.drbd.model import (

@@ -1,7 +1,5 @@
 """Compare generation identifiers as DRBD does when two nodes connect."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from enum import Enum, auto

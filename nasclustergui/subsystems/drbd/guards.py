@@ -1,7 +1,5 @@
 """The preconditions that several operations share. Each function raises InvalidInput."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import permutations
 

@@ -1,7 +1,5 @@
 """The effect of failed nodes and disks on DRBD resources."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations
 

@@ -1,7 +1,5 @@
 """Parse the kernel's messages about a resource."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

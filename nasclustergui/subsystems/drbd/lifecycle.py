@@ -1,7 +1,5 @@
 """DRBD's warnings for draining a node, and its reasons to refuse removing one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Problem, Severity

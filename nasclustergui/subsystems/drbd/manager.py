@@ -1,7 +1,5 @@
 """Read all DRBD nodes in parallel and run plan steps on them."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Mapping
 from functools import partial

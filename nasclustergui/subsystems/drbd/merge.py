@@ -1,7 +1,5 @@
 """Merge the snapshots of all nodes into one state, matching the hosts in the files to the nodes of the profile."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """DRBD's resources, which depend on their nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Problem

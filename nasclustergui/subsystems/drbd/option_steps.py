@@ -1,7 +1,5 @@
 """Change an option on all nodes, both at runtime and in their files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Parse the snapshot that resources/drbd/snapshot.pl prints on a node."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """The part of the profile form that lists the DRBD nodes."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import NodeService
 from nasclustergui.ui.pages.service_nodes_form import ServiceNodesForm

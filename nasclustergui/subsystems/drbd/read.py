@@ -1,7 +1,5 @@
 """Read the snapshot of one node, either once or by following its changes."""
 
-from __future__ import annotations
-
 import math
 import threading
 import time

@@ -1,7 +1,5 @@
 """DRBD's part in the reboot check and in rolling maintenance."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 from functools import partial

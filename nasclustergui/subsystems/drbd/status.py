@@ -1,7 +1,5 @@
 """The statuses that a resource can have, and their labels."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 from nasclustergui.core.i18n import _, pgettext

@@ -1,7 +1,5 @@
 """DRBD resources as command-line tables and as JSON data."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The steps that several operations share."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import asdict, dataclass, replace
 from typing import Concatenate, NamedTuple

@@ -1,7 +1,5 @@
 """The DRBD subsystem's interface to the rest of the application. A cluster without DRBD imports only this module."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.errors import InvalidInput

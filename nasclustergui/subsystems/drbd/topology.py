@@ -1,7 +1,5 @@
 """The rows of DRBD resources in the Overview."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

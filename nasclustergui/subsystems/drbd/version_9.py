@@ -1,7 +1,5 @@
 """Add the options that only DRBD 9 has to a replica: those that it runs with, or else those in its files."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import replace

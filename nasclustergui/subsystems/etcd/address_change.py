@@ -1,7 +1,5 @@
 """Give etcd's members their nodes' new addresses. They keep their identity and data. See docs/design/addresses.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial

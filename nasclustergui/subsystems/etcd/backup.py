@@ -1,7 +1,5 @@
 """Save etcd's settings and a snapshot, and restore all members from it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

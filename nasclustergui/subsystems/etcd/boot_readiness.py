@@ -1,7 +1,5 @@
 """Checks whether a running etcd member would rejoin its cluster with the settings and files now on its disk."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The base classes of etcd's checks."""
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 Each such report is a `CoverageGap`: something that runs on the nodes but that the application cannot check.
 """
 
-from __future__ import annotations
-
 import json
 from base64 import b64decode
 from collections.abc import Iterable, Iterator, Mapping, Sequence

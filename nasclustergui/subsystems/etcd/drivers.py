@@ -1,7 +1,5 @@
 """The modules that check, run and wait for etcd's plan steps."""
 
-from __future__ import annotations
-
 from nasclustergui.execution.checks import CheckTable
 from nasclustergui.session.driver_tables import DriverTables
 

@@ -1,7 +1,5 @@
 """etcd as an endpoint, and how its probes run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The events between two states of etcd, for the timeline."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Event, Severity

@@ -1,7 +1,5 @@
 """Health checks for etcd."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 

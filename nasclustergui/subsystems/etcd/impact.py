@@ -1,7 +1,5 @@
 """The effect of node failures on etcd's quorum, for `Subsystem.impact`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

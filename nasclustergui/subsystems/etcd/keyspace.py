@@ -1,7 +1,5 @@
 """etcd's keys, as the key browser, import and export read them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.errors import PlanOutdated, StoreError

@@ -1,7 +1,5 @@
 """Reads the state of etcd's members and node registrations, even when most members are offline."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The state of the etcd cluster: its members and the nodes that are registered in it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 

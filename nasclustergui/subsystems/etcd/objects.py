@@ -1,7 +1,5 @@
 """The members of etcd, which depend on their nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Problem

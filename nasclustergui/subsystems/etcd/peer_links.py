@@ -1,7 +1,5 @@
 """Finds followers that cannot reach each other. etcd works without those connections until the leader fails."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from functools import partial

@@ -4,8 +4,6 @@ A request from before the peer's restart can time out after the streams have rec
 inactive, and between two followers nothing marks it as active again.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping, Sequence
 from itertools import permutations

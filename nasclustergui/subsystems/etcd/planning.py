@@ -1,7 +1,5 @@
 """Builds etcd's steps and plans."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from nasclustergui.core.check import with_preconditions

@@ -1,7 +1,5 @@
 """The postconditions of each kind of `etcdctl` command."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.core.command import Command

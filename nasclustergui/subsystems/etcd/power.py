@@ -1,7 +1,5 @@
 """How etcd stops and starts with the whole cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The etcd section of the profile editor."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The reboot check for etcd: whether the other members commit and reach each other, and the member will rejoin."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import partial

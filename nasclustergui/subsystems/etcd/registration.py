@@ -4,8 +4,6 @@ or expire.
 A heartbeat service on each node registers it by keeping keys under `NODES_PREFIX` alive with a lease.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """The keys, members, tabs and actions that the search (Ctrl+K) finds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """The tabs of the etcd page, in order."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 
 

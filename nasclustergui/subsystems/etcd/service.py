@@ -4,8 +4,6 @@ gRPC is slow to import and the user may have to enter a password, so etcd's feat
 used.
 """
 
-from __future__ import annotations
-
 import os
 import threading
 from collections.abc import Callable, Mapping

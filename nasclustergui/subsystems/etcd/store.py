@@ -1,7 +1,5 @@
 """The handle through which features access etcd and the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 

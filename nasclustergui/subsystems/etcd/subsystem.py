@@ -4,8 +4,6 @@ Among the node roles, a "manager" is a node that runs an etcd member, and a "wor
 binds a hook to the function of the same name in the given module, which is imported on first use.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import closing
 from math import nan

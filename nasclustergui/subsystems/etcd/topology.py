@@ -1,7 +1,5 @@
 """The etcd cluster as a row of the topology."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The actions on a volume, why they may be unavailable, and what the actions of the tabs share."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import StrEnum
 from functools import partial

@@ -1,7 +1,5 @@
 """Give peers and bricks their nodes' new addresses, without copying any data. See docs/design/addresses.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """The lists in auth.allow that the application manages. `client_access.py` has the steps that change them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.subsystems.gluster.model import MANAGED_OPTION, GlusterState

@@ -1,7 +1,5 @@
 """Pure functions that merge the results of queries made at different times (readings) into one state."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 

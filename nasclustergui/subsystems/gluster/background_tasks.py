@@ -4,8 +4,6 @@ The names are stored in plans and must not change. Each selects a function in `G
 feature's `driver` module.
 """
 
-from __future__ import annotations
-
 
 class WaitFor:
     """The values of `Step.background_task`: the outcome that the step waits for after the command."""

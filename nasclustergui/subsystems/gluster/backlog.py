@@ -1,7 +1,5 @@
 """Count the entries pending heal by reading each brick's heal index on its node."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The status of a brick, as all tables and diagrams show it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.i18n import _

@@ -3,8 +3,6 @@
 `volume status detail` reports the same, but holds glusterd's lock while it runs `xfs_info` or `tune2fs` for each brick.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple

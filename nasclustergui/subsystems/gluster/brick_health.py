@@ -1,7 +1,5 @@
 """Problems of volumes with offline or unknown bricks: the effect on clients, the cause and the remedy."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 

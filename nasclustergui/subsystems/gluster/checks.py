@@ -1,7 +1,5 @@
 """The preconditions that GlusterFS features share."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Annotated

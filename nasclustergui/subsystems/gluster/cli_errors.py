@@ -1,7 +1,5 @@
 """Find the connected peers on which the gluster command does not work, so that their checks cannot run."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 

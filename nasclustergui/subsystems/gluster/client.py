@@ -1,7 +1,5 @@
 """Run gluster CLI commands on any available node, serializing locking commands and retrying while busy."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass

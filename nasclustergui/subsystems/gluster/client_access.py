@@ -3,8 +3,6 @@
 Only lists that are marked with `MANAGED_OPTION` are changed and inherited. Others are the administrator's own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from ipaddress import IPv4Network
 

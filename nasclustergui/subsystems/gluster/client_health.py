@@ -3,8 +3,6 @@
 Each client evaluates quorum on its own, counting only the bricks that it is connected to.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The clients connected to a volume, shown before it is stopped or deleted."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """How many copies of the files are online."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from nasclustergui.core.impact import DataCopies

@@ -1,7 +1,5 @@
 """Detect faults that leave all bricks online: lost peer connections, blocked ports, and failed daemons or CLIs."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

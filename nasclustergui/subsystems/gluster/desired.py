@@ -1,7 +1,5 @@
 """What every peer must have besides its bricks: the guards, the verification and the snapshot schedules."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from nasclustergui.core.errors import NasError

@@ -1,7 +1,5 @@
 """Name the cause when a volume, or a share on it, fails its probes. Runs in a worker thread."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple

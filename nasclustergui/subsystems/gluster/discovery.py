@@ -3,8 +3,6 @@
 A `CoverageGap` is such a part: something that runs in the cluster but that the application cannot check.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

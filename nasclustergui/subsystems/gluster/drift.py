@@ -1,7 +1,5 @@
 """Configuration drift: volumes whose stored configuration differs between nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import TYPE_CHECKING

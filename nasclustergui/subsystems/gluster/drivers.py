@@ -1,7 +1,5 @@
 """Finds the checks and task waiters of all features. A step refers to them by name, so that plans can be stored."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 from importlib import import_module

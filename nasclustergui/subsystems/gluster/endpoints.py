@@ -1,7 +1,5 @@
 """Each started volume as an endpoint, with the probes that use it as a GlusterFS client would. No I/O."""
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

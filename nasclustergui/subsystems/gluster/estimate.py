@@ -1,7 +1,5 @@
 """Estimate rates, heal progress and remaining time from measurements."""
 
-from __future__ import annotations
-
 import math
 from collections import deque
 from dataclasses import dataclass

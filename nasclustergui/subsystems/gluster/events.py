@@ -1,7 +1,5 @@
 """Timeline events derived from two consecutive states of the pool."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ The work runs in the cluster, so a failed query does not mean that it failed. An
 broken connection is logged once and the query is retried.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Sequence
 

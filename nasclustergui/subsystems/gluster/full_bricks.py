@@ -1,7 +1,5 @@
 """The effect of full bricks: they reject writes, so the rest of their set must reach quorum without them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, summarize_names

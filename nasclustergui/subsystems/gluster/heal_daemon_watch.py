@@ -1,7 +1,5 @@
 """Tell a self-heal daemon that has stopped from one that is still starting."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Detect the problems of the pool and its volumes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.disks import MOUNTED_BY_GLUSTERD

@@ -1,7 +1,5 @@
 """The effects on files when nodes or disks fail, for `Subsystem.impact`. The rules are in `safety`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 

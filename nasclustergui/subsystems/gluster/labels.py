@@ -1,7 +1,5 @@
 """Type labels and status badges for volumes, sets and bricks."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The layout of a planned volume: how its bricks form sets, and its validation errors and warnings."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import NoReturn

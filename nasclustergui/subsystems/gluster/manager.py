@@ -1,7 +1,5 @@
 """The GlusterFS manager: reads the pool state, runs plan steps and waits for the work that they start."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Callable, Mapping

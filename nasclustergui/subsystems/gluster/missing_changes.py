@@ -10,8 +10,6 @@ The "marks" of a brick's heal index summarize these attributes:
 `DATA`, and is also used for outdated fragments and for a brick that may be behind if an index is too long to inspect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.subsystems.gluster.commands import MAX_INSPECTED_ENTRIES

@@ -3,8 +3,6 @@
 `@stored_as` gives the names under which renamed fields are kept in recordings and JSON output.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields

@@ -6,8 +6,6 @@ is not UTF-8 makes `volume info --xml` print nothing for any volume. All of this
 docs/design/gluster-facts.md.
 """
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """GlusterFS from the point of view of a node: its bricks, its status badges and the effect of its outage."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from nasclustergui.core.events import Action

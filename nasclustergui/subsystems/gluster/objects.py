@@ -1,7 +1,5 @@
 """The volumes and bricks that detail pages link to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Problem

@@ -1,7 +1,5 @@
 """Run queries in parallel, in daemon threads that do not delay the application's exit."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterable, Mapping
 from contextvars import copy_context

@@ -4,8 +4,6 @@ The queried node calls itself "localhost", so its real name has to come from the
 only a label, which other machines may not be able to resolve.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Brick placement for new volumes: directories, host names, and the assignment of disks to sets."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

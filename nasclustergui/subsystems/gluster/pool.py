@@ -1,7 +1,5 @@
 """The handle through which features access the pool's CLI, state and nodes, and helpers for their commands."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime

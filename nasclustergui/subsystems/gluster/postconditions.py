@@ -1,7 +1,5 @@
 """The postconditions that GlusterFS plans share: the checks of `verification` with their descriptions."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from nasclustergui.core.command import Command

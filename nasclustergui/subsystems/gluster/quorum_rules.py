@@ -3,8 +3,6 @@
 These are the rules of GlusterFS 10 as measured in the lab; the manual's page on quorum describes them.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping, Sequence
 from enum import IntEnum

@@ -7,8 +7,6 @@ A plan is rebuilt from fresh state by a `Replanner`. `replanner(old)` returns th
 `read_once` shares one query among the inputs of the same plan.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial

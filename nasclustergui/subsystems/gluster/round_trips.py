@@ -1,7 +1,5 @@
 """The steps that create and remove the directory in which a volume's round trips write."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 

@@ -3,8 +3,6 @@
 The quorum rules are in `quorum_rules`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum

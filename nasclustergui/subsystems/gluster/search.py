@@ -1,7 +1,5 @@
 """The volumes, actions, tabs and options that the search (Ctrl+K) finds."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from typing import TYPE_CHECKING

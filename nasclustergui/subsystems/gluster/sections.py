@@ -1,7 +1,5 @@
 """The tabs of the GlusterFS page and of a volume's page, in order. Each is imported when it is first opened."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, pgettext

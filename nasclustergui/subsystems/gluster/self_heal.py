@@ -1,7 +1,5 @@
 """Determine whether a self-heal daemon is working on a heal backlog."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.i18n import _, summarize_names

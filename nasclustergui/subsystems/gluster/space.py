@@ -1,7 +1,5 @@
 """Volume space usage as clients experience it."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass

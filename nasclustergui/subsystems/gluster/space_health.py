@@ -1,7 +1,5 @@
 """The problem of a volume that is running out of space or inodes, or has run out."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

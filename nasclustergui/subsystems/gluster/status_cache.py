@@ -1,7 +1,5 @@
 """Cache the latest `volume status` reading and refresh it in the background, so that polls never block on it."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Iterable, Sequence

@@ -4,8 +4,6 @@ GlusterFS does not wait for a lock, so other clients' commands fail immediately 
 taken only when a lock-free sample of the nodes shows a change, and to read the progress of running tasks.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping, Sequence, Set
 from contextlib import suppress

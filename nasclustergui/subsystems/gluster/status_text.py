@@ -1,7 +1,5 @@
 """The GlusterFS section of the `status` command, as text and JSON."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

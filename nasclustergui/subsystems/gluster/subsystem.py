@@ -1,7 +1,5 @@
 """The GlusterFS subsystem's interface to the rest of the application."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import closing
 from itertools import pairwise

@@ -4,8 +4,6 @@
 whether they are running, but the self-heal daemons keep a connection to them.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

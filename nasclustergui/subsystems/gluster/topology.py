@@ -3,8 +3,6 @@
 `scenario` holds the nodes and disks to treat as failed, as in a failure simulation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

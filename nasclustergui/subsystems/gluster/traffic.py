@@ -1,7 +1,5 @@
 """Measure the traffic of volumes that already have profiling enabled. Profiling is never enabled for this."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Mapping, Sequence

@@ -4,8 +4,6 @@ The order follows the GlusterFS upgrade guide: servers one at a time with a heal
 non-replicated volumes are stopped first), then clients, then the op-version.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from nasclustergui.core.i18n import _

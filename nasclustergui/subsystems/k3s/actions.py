@@ -1,7 +1,5 @@
 """The actions of the K3s page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Save K3s's settings and a snapshot of its datastore, and restore them as its documentation describes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from uuid import uuid4

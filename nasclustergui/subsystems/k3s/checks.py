@@ -1,7 +1,5 @@
 """The base of the features' checks."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Annotated
 

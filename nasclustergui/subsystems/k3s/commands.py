@@ -1,7 +1,5 @@
 """Build the kubectl commands that plans run on a K3s server."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.k3s.model import Kind, ObjectRef

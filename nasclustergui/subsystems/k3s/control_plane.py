@@ -1,7 +1,5 @@
 """The servers of a K3s cluster, and how many of them may fail."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import NamedTuple
 

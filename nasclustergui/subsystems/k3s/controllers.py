@@ -1,7 +1,5 @@
 """Notice that the controller manager or the scheduler has stopped working, although the API server is ready."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

@@ -4,8 +4,6 @@ The controller's time zone is often unknown, so this uses the longest interval b
 all zones.
 """
 
-from __future__ import annotations
-
 import re
 from datetime import date, timedelta
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The API server's Prometheus endpoint, and its Grafana dashboard."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.dashboards import RATE_INTERVAL, GrafanaDashboard, GrafanaPanel, MetricsEndpoint

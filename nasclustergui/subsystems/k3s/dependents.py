@@ -1,7 +1,5 @@
 """What else stops with the pods on which the whole cluster depends: its DNS, ingress controllers and ServiceLB."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.k3s.model import K3sState, Pod
 from nasclustergui.subsystems.k3s.redirects import exposed_service

@@ -1,7 +1,5 @@
 """Derive the status of a Kubernetes object, with an explanation of its cause."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Find the servers and agents of a K3s cluster, and report Kubernetes nodes that are not checked."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Run kubectl on a ready server, and wait for the cluster afterwards. The features' drivers build on this."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The modules that run and wait for the steps of K3s plans."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """What clients of a K3s cluster use: the API, services, their node ports and load balancers, and ingresses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.i18n import _

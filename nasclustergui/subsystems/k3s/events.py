@@ -1,7 +1,5 @@
 """Timeline events, and the settings to compare between two points in time. Faults are reported by `health`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The problems of a K3s cluster, for the overall status."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 

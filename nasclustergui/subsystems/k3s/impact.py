@@ -1,7 +1,5 @@
 """The impact of node failures on the control plane and the workloads."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 

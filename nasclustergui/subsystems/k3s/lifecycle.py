@@ -1,7 +1,5 @@
 """K3s's part of the plans that drain a node of the cluster, undrain it or remove it."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names

@@ -1,7 +1,5 @@
 """Merge the logs of a workload's containers, and follow them across restarts, rollouts and server failures."""
 
-from __future__ import annotations
-
 import re
 import threading
 from collections.abc import Callable, Iterator, Sequence

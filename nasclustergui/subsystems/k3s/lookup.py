@@ -1,7 +1,5 @@
 """Find objects by the names that people type, as in kubectl."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from nasclustergui.core.errors import InvalidInput, NotFound

@@ -1,7 +1,5 @@
 """Read a K3s cluster through one of its servers, and run the steps of its plans."""
 
-from __future__ import annotations
-
 import re
 import threading
 from collections.abc import Callable, Mapping, Sequence

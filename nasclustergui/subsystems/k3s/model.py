@@ -3,8 +3,6 @@
 A `node_name` is the name in Kubernetes, and a `profile_node` the name of the same machine in the profile.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum

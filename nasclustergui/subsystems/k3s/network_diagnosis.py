@@ -1,7 +1,5 @@
 """Explain why a service or an ingress leads to no pod."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, join_sentences

@@ -1,7 +1,5 @@
 """Find the machine of each Kubernetes node in the profile, and notice early when it has failed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

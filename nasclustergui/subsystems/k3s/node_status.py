@@ -1,7 +1,5 @@
 """What K3s contributes to the status of the profile's nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from nasclustergui.core.i18n import _, summarize_names

@@ -1,7 +1,5 @@
 """What K3s objects depend on: ingresses on services, those on workloads, and those on volume claims and nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Problem

@@ -1,7 +1,5 @@
 """Totals and charts of a K3s cluster, for the Overview and Metrics pages."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from math import nan

@@ -1,7 +1,5 @@
 """Convert the API's objects to the model. Call the parsers within `remote.kubernetes.watch.parsing_response`."""
 
-from __future__ import annotations
-
 import re
 import string
 from collections.abc import Callable, Iterable, Mapping

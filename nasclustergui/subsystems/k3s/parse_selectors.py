@@ -1,7 +1,5 @@
 """Convert the API's selectors and scheduling rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

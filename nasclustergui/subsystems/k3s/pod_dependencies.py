@@ -1,7 +1,5 @@
 """Check what the scheduler and the kubelet need for a new pod. Admission, and thus a dry run, ignores all of it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

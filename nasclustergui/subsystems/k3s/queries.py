@@ -1,7 +1,5 @@
 """Read single objects directly from the API server, which unlike a watch is never behind."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 from typing import Any
 

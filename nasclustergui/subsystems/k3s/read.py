@@ -1,7 +1,5 @@
 """The collections that are read from the API, and the state that is built from them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import partial

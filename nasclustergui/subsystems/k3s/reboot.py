@@ -1,7 +1,5 @@
 """K3s's additional checks before a planned reboot, and what rolling maintenance waits for afterwards."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """Show objects without their secret values."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

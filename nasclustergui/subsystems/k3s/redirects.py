@@ -1,7 +1,5 @@
 """The ports of the nodes that Kubernetes redirects: host ports, which ServiceLB uses too, and those of services."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Check that the embedded etcd members that remain during a reboot could elect a leader."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Find out whether Kubernetes could create pods again, before they are evicted or their node is rebooted."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

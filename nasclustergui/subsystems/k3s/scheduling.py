@@ -1,7 +1,5 @@
 """Predict whether a pod's replacement would find a node."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import cached_property, partial

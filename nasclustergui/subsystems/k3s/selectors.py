@@ -1,7 +1,5 @@
 """Label selectors, taints and tolerations, matched as Kubernetes matches them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum

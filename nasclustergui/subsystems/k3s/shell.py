@@ -1,7 +1,5 @@
 """The command that opens a shell in a pod, from a server's terminal."""
 
-from __future__ import annotations
-
 from nasclustergui.core.program_path import path_script
 from nasclustergui.remote.kubernetes.kubeconfig import KUBECONFIG
 from nasclustergui.subsystems.k3s.model import Container, ContainerState, Pod

@@ -1,7 +1,5 @@
 """The state as command-line tables and as JSON, whose names are stable."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The K3s subsystem's interface to the rest of the application. Its hooks are imported only if a cluster has K3s."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """The tables of the K3s page and of the command line."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from enum import StrEnum
 from typing import Any, NamedTuple

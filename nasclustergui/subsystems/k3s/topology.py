@@ -1,7 +1,5 @@
 """The K3s cluster as a row of the Overview page's topology."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

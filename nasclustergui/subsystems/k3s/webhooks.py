@@ -1,7 +1,5 @@
 """Find the admission webhooks that would go down with a node and then keep pods from being created."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The actions in the header of the Logs page."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Replace a node's address or name in the settings of the log collection."""
 
-from __future__ import annotations
-
 from nasclustergui.core.job import Job
 from nasclustergui.machines.references import ServiceFiles
 from nasclustergui.subsystem import Cluster

@@ -1,7 +1,5 @@
 """Keep every node's logs collected while nodes come and go."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial

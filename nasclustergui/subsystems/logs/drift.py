@@ -1,7 +1,5 @@
 """Configuration drift: nodes that do not send their logs to Loki as configured."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The connection test of the Loki that the profile names."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile, ServerKind

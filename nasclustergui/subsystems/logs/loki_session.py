@@ -1,7 +1,5 @@
 """A log session that queries Loki, with the same interface as one that reads from the nodes."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """A log viewing session: one thread per node reads the latest page of each source and then follows it."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections import deque

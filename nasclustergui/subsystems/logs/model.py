@@ -1,7 +1,5 @@
 """Log entries, their sources, and queries."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from enum import IntEnum, StrEnum
 from typing import NamedTuple

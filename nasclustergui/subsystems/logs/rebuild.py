@@ -1,7 +1,5 @@
 """Restore the log collection on a rebuilt node. See docs/design/rebuild.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The logs subsystem's interface to the rest of the application. It provides a page and is not polled."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.core.events import Action

@@ -1,7 +1,5 @@
 """Replace a node's address or name in the targets, access lists and labels of the monitoring."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """What a cluster backup saves of Prometheus and Grafana. The metrics are not saved."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.machines.programs.catalog import SMARTD

@@ -1,7 +1,5 @@
 """Checks of the Prometheus and Alertmanager on a step's node."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass

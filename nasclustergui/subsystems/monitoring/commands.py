@@ -4,8 +4,6 @@ The scripts are in resources/monitoring. They keep a setup marker in the unit's 
 before the setup, and a digest of the settings that were applied.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping, Sequence

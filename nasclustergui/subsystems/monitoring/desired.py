@@ -1,7 +1,5 @@
 """What the nodes must have for alerts to be raised and delivered while the application is closed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from itertools import groupby

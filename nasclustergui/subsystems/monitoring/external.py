@@ -1,7 +1,5 @@
 """The existing Prometheus or compatible server that the profile names. It is only ever read."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable, Mapping

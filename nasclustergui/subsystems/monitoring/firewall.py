@@ -1,7 +1,5 @@
 """The ports that Prometheus and Alertmanager need, and the firewalls that keep them closed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """Past metric values, from Prometheus where available and otherwise from this workstation's recordings."""
 
-from __future__ import annotations
-
 import math
 import threading
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Use a series' labels to find the node it describes and to distinguish it from that node's other series."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

@@ -6,8 +6,6 @@ The central node runs Alertmanager and the Prometheus that federates the others.
 application.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence

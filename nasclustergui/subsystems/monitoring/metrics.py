@@ -4,8 +4,6 @@ Both sources count the same disks, interfaces and file systems. The node exporte
 https://github.com/prometheus/node_exporter for their names.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from operator import attrgetter
 from typing import NamedTuple

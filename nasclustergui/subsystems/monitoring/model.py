@@ -1,7 +1,5 @@
 """Data types for the monitoring state and for the cluster's shared monitoring settings."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass, field
 from enum import StrEnum

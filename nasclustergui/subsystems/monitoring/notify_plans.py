@@ -1,7 +1,5 @@
 """Set up Prometheus, its alert rules, smartd and the receivers in one plan."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace

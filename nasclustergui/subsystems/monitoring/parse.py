@@ -3,8 +3,6 @@
 See https://prometheus.io/docs/prometheus/2.42/querying/api/ and Alertmanager's api/v2/openapi.yaml.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping

@@ -6,8 +6,6 @@ missing.
 Steps with the driver "nodes" are plain commands that run on a node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

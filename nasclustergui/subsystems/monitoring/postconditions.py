@@ -1,7 +1,5 @@
 """Postconditions of the steps in monitoring plans."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The results of the PromQL queries that users run, and their recording and playback."""
 
-from __future__ import annotations
-
 import json
 import math
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Read the monitoring components of a node with a single script."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 from urllib.parse import unquote

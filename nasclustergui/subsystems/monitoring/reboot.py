@@ -1,7 +1,5 @@
 """Reboot check: detect monitoring components that would not start again, and a pause of the notifications."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Restore Prometheus on a rebuilt node, in its former role. See docs/design/rebuild.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from urllib.parse import urlsplit

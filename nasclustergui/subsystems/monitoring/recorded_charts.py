@@ -1,7 +1,5 @@
 """Rebuild a subsystem's chart history from the states that this workstation recorded."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from contextlib import suppress

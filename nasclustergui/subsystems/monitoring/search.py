@@ -1,7 +1,5 @@
 """What the search finds of monitoring: its tabs, the alert rules and their actions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.actions import RowAction, action_items, object_action_items

@@ -1,7 +1,5 @@
 """The steps that set up, update and remove Prometheus, Alertmanager and the node exporter on a node. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 

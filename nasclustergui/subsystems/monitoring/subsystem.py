@@ -1,7 +1,5 @@
 """The monitoring subsystem's interface to the rest of the application."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING, Any
 

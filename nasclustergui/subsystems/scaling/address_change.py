@@ -1,7 +1,5 @@
 """Tell the scaling engine its node's new name."""
 
-from __future__ import annotations
-
 from nasclustergui.core.job import Job
 from nasclustergui.machines.references import ServiceFiles
 from nasclustergui.subsystem import Cluster

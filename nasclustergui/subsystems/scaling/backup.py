@@ -1,7 +1,5 @@
 """What a cluster backup saves of the scaling engine. Its policies are in the cluster store."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

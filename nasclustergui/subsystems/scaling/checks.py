@@ -1,7 +1,5 @@
 """Checks the etcd role's access to the scaling engine's keys."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Annotated
 

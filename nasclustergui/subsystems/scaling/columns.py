@@ -1,7 +1,5 @@
 """Table columns for policies, decisions and engines, shared by the window and the command line."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING, NamedTuple
 

@@ -1,7 +1,5 @@
 """Commands that inspect, install, start and remove the scaling engine on a node."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 from nasclustergui.core.command import Command, Result

@@ -1,7 +1,5 @@
 """Configuration drift: scaling engines that differ from the version shipped with the application."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Scaling problems and events, including the hint that the cluster needs another node."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Collection, Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Past values of a policy's metric: from Prometheus for a query, otherwise from this workstation's recordings."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import closing, suppress

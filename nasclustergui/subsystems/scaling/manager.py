@@ -1,7 +1,5 @@
 """Read policies, decisions and engine reports from the store, and the engines' status from the nodes."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections import defaultdict

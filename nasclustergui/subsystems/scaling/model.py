@@ -4,8 +4,6 @@ The engine is the autoscaler for Swarm services, a systemd service on the nodes.
 name under which a field is serialized.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The scaling policies, which depend on their Swarm service and on the nodes with a scaling engine."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Plans that change scaling policies and install or remove the engine."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Install the scaling engine on a rebuilt node. Policies and decisions are in the cluster store."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 

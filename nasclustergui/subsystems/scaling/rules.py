@@ -1,7 +1,5 @@
 """Describe the engine's decisions as text, and run its rules on past values for a preview."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Parse and format scheduled replica limits, such as "Mon-Fri 08:00-18:00 2-6"."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

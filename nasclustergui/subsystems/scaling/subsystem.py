@@ -1,7 +1,5 @@
 """The scaling subsystem's interface to the rest of the application."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING
 

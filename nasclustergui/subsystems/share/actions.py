@@ -1,7 +1,5 @@
 """The actions of the Shares and People pages, by tab."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Give CTDB its nodes' new private addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """Which nodes serve a share, and the resulting status of shares and nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 
 from nasclustergui.core.i18n import _, language, summarize_names

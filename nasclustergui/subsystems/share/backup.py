@@ -1,7 +1,5 @@
 """Save and restore Samba, CTDB and the NFS exports. Shares and password hashes are in Samba's databases."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The problems of volumes whose caches keep a change on one node from the clients of the others."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

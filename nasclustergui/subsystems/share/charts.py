@@ -1,7 +1,5 @@
 """The charts of the shares' space. Their history gives growth and forecasts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from math import nan
 

@@ -1,7 +1,5 @@
 """The postconditions of share plans. Each one asks a single node."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Annotated, Any

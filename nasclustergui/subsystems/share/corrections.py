@@ -1,7 +1,5 @@
 """What `cluster upgrade` corrects in the shares and exports of earlier releases."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """What every CTDB member must have."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

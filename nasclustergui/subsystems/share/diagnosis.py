@@ -1,7 +1,5 @@
 """Look for the cause of a failed probe."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.events import Problem

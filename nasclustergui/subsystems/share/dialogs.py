@@ -1,7 +1,5 @@
 """The base of the forms that must ask the nodes before they can plan."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QSize

@@ -1,7 +1,5 @@
 """Find Samba and CTDB on nodes that the profile does not list as share nodes, and find CTDB's other members."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING

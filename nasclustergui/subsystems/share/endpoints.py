@@ -1,7 +1,5 @@
 """The endpoints of the shares and exports. See docs/design/shares.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """What changed between two readings. Problems reach the timeline by themselves, so they are not repeated here."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Event, Severity

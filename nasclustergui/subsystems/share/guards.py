@@ -1,7 +1,5 @@
 """Choose the nodes for a change, or refuse it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.errors import InvalidInput, NasError

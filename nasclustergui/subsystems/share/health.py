@@ -1,7 +1,5 @@
 """The problems of shares, CTDB and accounts."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 from functools import partial

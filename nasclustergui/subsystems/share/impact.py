@@ -1,7 +1,5 @@
 """The effect of failed nodes on shares, floating addresses and connected users."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names

@@ -1,7 +1,5 @@
 """CTDB's part when a node joins, leaves, is drained or comes back from maintenance."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Read the share nodes and run plan steps on them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Combine what the nodes report into one state."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace

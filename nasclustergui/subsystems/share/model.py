@@ -1,7 +1,5 @@
 """The state of Samba and CTDB on the share nodes."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Mount the GlusterFS volumes that hold shares, now and at every boot."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

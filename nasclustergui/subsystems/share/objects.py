@@ -1,7 +1,5 @@
 """Shares and exports, which depend on their volume and their nodes, and the accounts that shares name."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Problem

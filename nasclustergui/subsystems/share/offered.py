@@ -1,7 +1,5 @@
 """The shares and exports that people expect to work, for the headline."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """What the Overview, the Nodes page and the status bar show of the shares."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import NasError

@@ -1,7 +1,5 @@
 """How SMB and NFS stop when a node or the whole cluster is shut down, and when they count as started."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """What the probes of SMB shares and NFS exports have in common."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from ipaddress import ip_address
 from pathlib import PurePosixPath

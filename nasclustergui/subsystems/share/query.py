@@ -1,7 +1,5 @@
 """Run the scripts that read Samba and CTDB on one node."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Read Samba and CTDB on all share nodes."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Check that a share node will serve again after a reboot."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Restore clustered SMB and the NFS exports on a rebuilt node. See docs/design/rebuild.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The names that round trips reserve. The application's lists leave them out."""
 
-from __future__ import annotations
-
 from nasclustergui.core.internal_names import PROBES
 
 PROBE_ACCOUNT = "nascluster-probe"

@@ -1,7 +1,5 @@
 """Plan what the round trips of SMB and NFS still lack, or its removal."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Reuse what is derived from one share, since problems, tiles and tables ask for it after every poll."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 

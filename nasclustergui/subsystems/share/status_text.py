@@ -1,7 +1,5 @@
 """The shares in the output of `status`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.console.object_health import ObjectHealth

@@ -1,7 +1,5 @@
 """The shares' interface to the rest of the application. A cluster without shares imports only this module."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """The base class of the tables for SMB on the Shares page."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.errors import NasError

@@ -1,7 +1,5 @@
 """Phrases that several parts of the subsystem use."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from nasclustergui.core.i18n import _, ngettext, summarize_names

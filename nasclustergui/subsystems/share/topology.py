@@ -1,7 +1,5 @@
 """The rows of Samba, of NFS and of the floating addresses in the Overview."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

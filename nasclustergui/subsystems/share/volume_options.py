@@ -1,7 +1,5 @@
 """The GlusterFS options of a volume that holds shares."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from itertools import chain

@@ -1,7 +1,5 @@
 """Tell a plan that stops, deletes or opens a volume which shares, exports and clients depend on it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

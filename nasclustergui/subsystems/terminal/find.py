@@ -1,7 +1,5 @@
 """Search terminal text and extract selections. Wrapped lines are treated as one line."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

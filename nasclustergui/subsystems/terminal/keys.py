@@ -1,7 +1,5 @@
 """Encode keys, mouse events and pasted text as xterm sequences, matching the terminfo entry xterm-256color."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Set
 

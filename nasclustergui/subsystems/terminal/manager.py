@@ -4,8 +4,6 @@ Each session has its own thread, which reads in small slices and yields in betwe
 window holds, so a program with endless output blocks on the node and no buffer grows here.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Data types for a terminal: its connection status, the processes that run in it, and their working directories."""
 
-from __future__ import annotations
-
 import shlex
 import time
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """The terminal subsystem, which adds the Terminal action to each node's menu."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.core.i18n import _

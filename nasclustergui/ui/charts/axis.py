@@ -1,7 +1,5 @@
 """Value formatting and the range and labels of a chart's value axis. No Qt."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The canvas of a strip chart: a pixmap that scrolls left, so that only its newest part has to be drawn."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A grid of time charts with as many columns as fit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from math import ceil
 

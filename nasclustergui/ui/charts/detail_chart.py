@@ -1,7 +1,5 @@
 """An enlarged chart of one metric, with zoom, pan and a cursor that shows the values."""
 
-from __future__ import annotations
-
 import importlib
 import math
 import sys

@@ -1,7 +1,5 @@
 """The plot inside the detail chart. It imports pyqtgraph, so it is only imported when needed."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Sequence
 

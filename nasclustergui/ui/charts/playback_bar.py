@@ -1,7 +1,5 @@
 """The playback bar: shows the current position in a recording and moves through it by mouse or keyboard."""
 
-from __future__ import annotations
-
 import time
 
 from PySide6.QtCore import Qt, Signal

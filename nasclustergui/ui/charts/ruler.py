@@ -1,7 +1,5 @@
 """A horizontal time ruler, with round times below it and event marks above it."""
 
-from __future__ import annotations
-
 import time
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Sparklines: small area charts without axes, for table cells and cards."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from functools import lru_cache

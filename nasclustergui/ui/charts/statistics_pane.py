@@ -1,7 +1,5 @@
 """Strip charts of one object's metrics, in as many columns as fit."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from math import ceil

@@ -1,7 +1,5 @@
 """A live strip chart on a card, with a title, the latest value, and one or two scrolling lines."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Iterable, Sequence

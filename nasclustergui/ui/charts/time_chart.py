@@ -1,7 +1,5 @@
 """A card that charts one metric for many series over the page's shared time range. See `rendering` for the image."""
 
-from __future__ import annotations
-
 import math
 from typing import NamedTuple
 

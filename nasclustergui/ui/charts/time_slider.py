@@ -1,7 +1,5 @@
 """A slider over a time range, with a ruler, event marks, and hatching where there is no data."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtCore import QEvent, QRectF, QSize, Qt, Signal

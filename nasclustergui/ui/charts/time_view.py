@@ -1,7 +1,5 @@
 """The state that all charts of a page share: the visible time range and the cursor."""
 
-from __future__ import annotations
-
 import math
 
 from PySide6.QtCore import QObject, Qt, Signal

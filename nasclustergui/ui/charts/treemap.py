@@ -1,7 +1,5 @@
 """A picture of sizes as areas. It accompanies a table, which offers the same to the keyboard and to screen readers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from html import escape
 from itertools import accumulate

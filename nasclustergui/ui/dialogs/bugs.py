@@ -1,7 +1,5 @@
 """Report unexpected exceptions from any thread to the user, each one only once."""
 
-from __future__ import annotations
-
 import contextlib
 import sys
 

@@ -1,7 +1,5 @@
 """The single place where errors are shown: message, hint, and details on request."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

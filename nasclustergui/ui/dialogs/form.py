@@ -1,7 +1,5 @@
 """Base classes for dialogs that produce a plan."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 Every dialog that can affect a cluster shows the cluster's name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QEvent, QSize, Qt

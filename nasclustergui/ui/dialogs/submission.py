@@ -1,7 +1,5 @@
 """Hand a form's plan over for review, and keep the form so that the user can go back to it."""
 
-from __future__ import annotations
-
 from typing import Any, Protocol, runtime_checkable
 
 from PySide6.QtWidgets import QDialog

@@ -1,3 +1,1 @@
 """Background jobs and polling, and the dock that shows running jobs."""
-
-from __future__ import annotations

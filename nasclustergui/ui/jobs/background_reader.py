@@ -1,7 +1,5 @@
 """Run a page's queries in worker threads and deliver the results on the GUI thread."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QObject, Signal

@@ -1,7 +1,5 @@
 """The jobs dock: running, waiting and finished jobs, with their output. Cancelling explains what it leaves behind."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Sequence
 

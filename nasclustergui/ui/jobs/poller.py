@@ -1,7 +1,5 @@
 """Poll a state every few seconds, backing off when reads are slow or fail."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Run jobs in worker threads and deliver their results on the GUI thread."""
 
-from __future__ import annotations
-
 import contextlib
 import sys
 import threading

@@ -1,7 +1,5 @@
 """A pool of daemon threads, so that a stuck task cannot keep the process from exiting."""
 
-from __future__ import annotations
-
 import queue
 import threading
 import time

@@ -1,7 +1,5 @@
 """The bar above a table that holds the actions on its rows."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from PySide6.QtWidgets import QSizePolicy, QWidget

@@ -1,7 +1,5 @@
 """Turn declared actions into buttons, menus and keys, and keep them enabled or disabled with a reason."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import Any

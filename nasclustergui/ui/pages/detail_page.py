@@ -1,7 +1,5 @@
 """The two views of one object: the pane next to its table, and its own page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from PySide6.QtCore import QEvent, QObject, QSize, Qt, Signal

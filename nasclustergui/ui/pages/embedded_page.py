@@ -3,8 +3,6 @@
 The host is named by `registry.RegistryEntry.parent_page_id`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.ui.pages.page import ServicePage

@@ -1,7 +1,5 @@
 """Base class for actions that are not tied to a page: dialogs that can be opened from anywhere and produce a plan."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Tabs in groups, for a detail page that has too many for one row."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple, cast
 

@@ -1,7 +1,5 @@
 """The layout that all pages share."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Grouped menus. One description serves both a row's context menu and the visible "Actions" button."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple
 

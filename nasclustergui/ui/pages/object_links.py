@@ -1,7 +1,5 @@
 """Give detail pages the graph of the cluster's objects, and follow their links."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QObject, Signal

@@ -1,7 +1,5 @@
 """Base classes for the pages of the window."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING, Any
 

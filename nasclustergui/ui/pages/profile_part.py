@@ -1,7 +1,5 @@
 """A subsystem's part of the profile form, which says how to connect to it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

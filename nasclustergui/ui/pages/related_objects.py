@@ -1,7 +1,5 @@
 """The part of a summary that links to what an object depends on, and to what depends on it."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from functools import partial

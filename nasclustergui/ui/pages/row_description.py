@@ -1,7 +1,5 @@
 """What a detail page shows about a row of a table. No Qt."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

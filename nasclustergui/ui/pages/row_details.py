@@ -1,7 +1,5 @@
 """Make Enter and a double click on a row open its detail page, and keep that page up to date."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Open the detail page of a row that a link or the search has named, once its table is shown."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QObject, Signal
 from PySide6.QtWidgets import QApplication, QWidget
 from shiboken6 import isValid

@@ -1,7 +1,5 @@
 """The detail page that any row of a table gets, built from its cells and its `RowDescription`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Protocol, runtime_checkable

@@ -1,7 +1,5 @@
 """The base class for the sections of a page, and helpers for building them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Protocol, TypedDict, Unpack
 

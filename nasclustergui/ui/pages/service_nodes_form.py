@@ -1,7 +1,5 @@
 """The part of the profile form that lists the nodes of one service."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import NodeService, Profile, with_service_nodes
 from nasclustergui.ui.pages.profile_part import ProfileFormSection

@@ -1,7 +1,5 @@
 """The first tab of a detail page: cards of facts in as many columns as fit."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import ceil
 

@@ -1,7 +1,5 @@
 """The row of tabs and tools at the top of a page's card, which adapts to narrow windows and large text."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable
 

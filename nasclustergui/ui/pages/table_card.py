@@ -1,7 +1,5 @@
 """A table within the summary of a detail page."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.ui.tables.cell import Row

@@ -1,7 +1,5 @@
 """The card that every page shows: one row of tabs, a filter for each tab, and the details of the selected row."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple
 

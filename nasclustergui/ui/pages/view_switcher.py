@@ -1,7 +1,5 @@
 """Several views within one tab, so that a tab needs no tabs of its own."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The notes of the plan dialog on a plan's undo and verification."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The card of the plan dialog that lists a plan's consequences."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from PySide6.QtCore import Qt, Signal

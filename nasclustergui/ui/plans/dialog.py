@@ -1,7 +1,5 @@
 """The dialog for reviewing a plan: its consequences, exact commands, undo and required confirmation."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from pathlib import Path
 

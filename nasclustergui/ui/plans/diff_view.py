@@ -1,7 +1,5 @@
 """Shows the changes that a plan makes to files, as unified diffs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from PySide6.QtGui import QSyntaxHighlighter, QTextCharFormat

@@ -1,7 +1,5 @@
 """Forms that show the consequences of their plan while the user edits them."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QLayout, QWidget
 

@@ -1,7 +1,5 @@
 """The part of a form that selects where Grafana's packages come from."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QWidget

@@ -1,7 +1,5 @@
 """The dialog that schedules snapshots."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QSize, QTime

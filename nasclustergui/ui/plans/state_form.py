@@ -1,7 +1,5 @@
 """The base of forms that an action opens with a `DialogContext`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from PySide6.QtCore import QSize

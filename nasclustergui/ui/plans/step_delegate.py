@@ -1,7 +1,5 @@
 """Lays out and draws the rows of a plan's step list."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from functools import lru_cache
 

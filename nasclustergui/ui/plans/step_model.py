@@ -3,8 +3,6 @@
 A bookkeeping step only keeps the application's own records up to date, so it is of little interest in a review.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from enum import IntEnum
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The compact list of a plan's steps, whose commands expand."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from PySide6.QtCore import QEvent, QModelIndex, QPointF, Qt, Signal

@@ -1,7 +1,5 @@
 """Start a declared action that was chosen in the search, once its view is shown."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from PySide6.QtCore import QObject, Signal

@@ -1,7 +1,5 @@
 """The search palette: a field and its results, on top of the window."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtCore import QEvent, QModelIndex, QObject, Qt, Signal

@@ -1,7 +1,5 @@
 """A table with a button for each action on its rows."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any
 

@@ -3,8 +3,6 @@
 Both are named tuples because a poll compares up to 100,000 of them, and tuples are compared in C.
 """
 
-from __future__ import annotations
-
 import re
 from enum import StrEnum
 from functools import lru_cache

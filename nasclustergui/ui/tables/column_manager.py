@@ -1,7 +1,5 @@
 """Sizes the columns of a view to their content, and lets the user resize and choose them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple

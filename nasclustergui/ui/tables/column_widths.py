@@ -1,7 +1,5 @@
 """Distribute a table's width among its columns. No Qt."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

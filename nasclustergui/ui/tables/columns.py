@@ -1,7 +1,5 @@
 """Declarative columns: one definition yields both a table in the window and the command-line output. No Qt."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from enum import StrEnum
 from typing import Any, NamedTuple, cast

@@ -1,7 +1,5 @@
 """Format table rows as CSV that a spreadsheet shows as it is. No Qt."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -1,7 +1,5 @@
 """The delegate that paints table and tree cells directly from `Cell`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import lru_cache
 from textwrap import fill

@@ -1,7 +1,5 @@
 """A table whose rows accept drops."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A plain themed table for models with very many rows. Rows that are not visible cost nothing."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QEvent, QRect, Qt
 from PySide6.QtGui import QPainter, QResizeEvent, QShowEvent
 from PySide6.QtWidgets import QAbstractItemView, QFrame, QHeaderView, QTableView, QWidget

@@ -3,8 +3,6 @@
 Rows are matched by key, so selection, scrolling and expansion survive a poll.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from itertools import count, islice
 

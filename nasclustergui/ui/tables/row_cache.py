@@ -1,7 +1,5 @@
 """Build the rows of a long table only for the items that have changed. No Qt."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from nasclustergui.ui.tables.cell import Row

@@ -1,7 +1,5 @@
 """Show the status of a row's object in its first status cell. No Qt."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from nasclustergui.core.object_status import ObjectStatuses

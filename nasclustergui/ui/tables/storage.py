@@ -1,7 +1,5 @@
 """What tables need from the file system. The window provides it, because `ui/` does no I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

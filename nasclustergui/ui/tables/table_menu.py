@@ -1,7 +1,5 @@
 """The menu of a table as a whole: its columns, sorting and export."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Callable, Iterable

@@ -1,7 +1,5 @@
 """The application's table and tree view, with keyed rows and custom-painted cells."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache

@@ -1,3 +1,1 @@
 """Colours, fonts, icons and the Qt style."""
-
-from __future__ import annotations

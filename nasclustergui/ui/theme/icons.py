@@ -1,7 +1,5 @@
 """Lucide icons: SVG files that are coloured on loading and rendered at the exact size and zoom they are shown at."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cache, lru_cache
 

@@ -4,8 +4,6 @@ Switching the theme repaints every widget. A widget that stores something derive
 font or fixed height, has a `restyle()` method, which is called at every switch.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Shapes that several widgets paint, with their colours given as roles."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QRect, QRectF
 from PySide6.QtGui import QPainter
 

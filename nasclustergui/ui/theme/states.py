@@ -1,7 +1,5 @@
 """All display states of the application, with the icon, colour role and severity rank of each. No Qt."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 

@@ -1,7 +1,5 @@
 """The content of a status badge. No Qt."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

@@ -3,8 +3,6 @@
 No style sheets are used.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

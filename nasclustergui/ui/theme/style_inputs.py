@@ -1,7 +1,5 @@
 """Drawing of input fields, combo boxes, spin boxes, check boxes and radio buttons."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QRect, QRectF, Qt

@@ -1,7 +1,5 @@
 """The sizes of everything that the style draws, scaled by the user's text size."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QRect, QSize, Qt
 from PySide6.QtWidgets import (
     QComboBox,

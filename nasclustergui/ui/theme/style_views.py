@@ -1,7 +1,5 @@
 """Drawing of headers, tabs, scroll bars, splitters, progress bars, sliders and the rows of plain item views."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QRect, QRectF, Qt
 from PySide6.QtGui import QColor, QPainter
 from PySide6.QtWidgets import (

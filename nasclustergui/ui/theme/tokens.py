@@ -1,7 +1,5 @@
 """Design tokens: colours, fonts, spacing and sizes. Plain data, no Qt."""
 
-from __future__ import annotations
-
 # Each role has an opaque #RRGGBB value for each of the four themes. The high-contrast themes have 7:1 for all text,
 # 4.5:1 for outlines, and no tints (badges are outlined).
 _THEME_NAMES = ("light", "dark", "contrast-light", "contrast-dark")

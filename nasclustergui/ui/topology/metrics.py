@@ -3,8 +3,6 @@
 The topology has one column per node. Its rows are grouped into layers, such as storage, each below a heading.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import Enum, auto
 

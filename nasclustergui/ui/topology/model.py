@@ -4,8 +4,6 @@ The columns are nodes, and the rows are objects such as volumes. A member is an 
 brick. A summary column stands for all nodes of a collapsed rack.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

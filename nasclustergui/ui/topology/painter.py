@@ -4,8 +4,6 @@ A marker shows a member: the part of a row's object on one node, such as a brick
 `NO_ATTENTION_STATES` are drawn without a tint.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from PySide6.QtCore import QPointF, QRectF, Qt

@@ -1,7 +1,5 @@
 """The topology view: a column for each node, and a row for each object that spans nodes, such as a volume."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QEvent, QModelIndex, QPoint, QRect, QRectF, QSize, Qt, Signal
 from PySide6.QtGui import QContextMenuEvent, QKeyEvent, QMouseEvent, QPainter, QPaintEvent, QResizeEvent
 from PySide6.QtWidgets import QAbstractItemView, QFrame, QHeaderView, QTableView

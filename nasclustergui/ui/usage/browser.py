@@ -1,7 +1,5 @@
 """A table and a treemap of what fills a volume."""
 
-from __future__ import annotations
-
 import posixpath
 from typing import Any
 from urllib.parse import quote

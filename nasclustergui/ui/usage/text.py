@@ -1,7 +1,5 @@
 """The columns and sentences about a scan, for the window and the command line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.clock import wall_time

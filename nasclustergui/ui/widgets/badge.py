@@ -1,7 +1,5 @@
 """Icons, status badges and tags. A status is always shown as icon, text and colour, drawn by one function."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QRectF, Qt
 from PySide6.QtGui import QColor, QPainter, QPaintEvent
 from PySide6.QtWidgets import QWidget

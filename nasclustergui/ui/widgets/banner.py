@@ -1,7 +1,5 @@
 """Banners for ongoing conditions, shown at the top of a page until the condition ends."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtCore import Qt, Signal

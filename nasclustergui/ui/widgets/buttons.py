@@ -1,7 +1,5 @@
 """Buttons styled by risk, and button rows that overflow into a "More" menu."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from PySide6.QtCore import QEvent, QSize

@@ -1,7 +1,5 @@
 """Surfaces such as cards, backgrounds and separator lines, and level meters."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QRectF
 from PySide6.QtGui import QPainter, QPaintEvent
 from PySide6.QtWidgets import QFrame, QLayout, QSizePolicy, QWidget

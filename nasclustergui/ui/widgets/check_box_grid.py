@@ -1,7 +1,5 @@
 """A choice of several names, such as nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from PySide6.QtWidgets import QCheckBox, QGridLayout, QWidget

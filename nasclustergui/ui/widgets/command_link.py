@@ -1,7 +1,5 @@
 """A large button with an icon, a title and an explanation, like Qt's QCommandLinkButton."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QRectF, Qt

@@ -1,7 +1,5 @@
 """Widgets for monospaced text: the output of a job, and a single command to copy."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from PySide6.QtGui import QGuiApplication

@@ -1,7 +1,5 @@
 """Drag and drop helpers: the MIME data, the chip under the pointer, and the highlight of a drop target."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QMimeData, QPoint, QRectF, Qt
 from PySide6.QtGui import QColor, QDrag, QPainter, QPixmap
 from PySide6.QtWidgets import QWidget

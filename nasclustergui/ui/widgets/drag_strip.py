@@ -1,7 +1,5 @@
 """A row of names that can be dragged onto a table, and a menu that offers the same names."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from PySide6.QtCore import Qt

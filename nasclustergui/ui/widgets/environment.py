@@ -1,7 +1,5 @@
 """The cluster's environment colour: as a stripe across the window, and as the PROD, TEST or LAB tag."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QRectF

@@ -1,7 +1,5 @@
 """A list of events, each with time, date, status icon, title and a smaller detail line."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Cards of name–value pairs."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

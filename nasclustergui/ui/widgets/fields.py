@@ -1,7 +1,5 @@
 """Form fields with a label, live validation, and the error message below the field."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A row that turns into a column when it runs out of width."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QEvent, QSize
 from PySide6.QtWidgets import QBoxLayout, QWidget
 

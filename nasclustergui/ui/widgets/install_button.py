@@ -1,7 +1,5 @@
 """The button that accompanies every message about a missing package."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QObject
 from PySide6.QtWidgets import QDialog
 

@@ -1,7 +1,5 @@
 """Build rows and columns in a single expression: `row(icon, stretched(name), FLEXIBLE_SPACE, button("Edit…"))`."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from PySide6.QtWidgets import QBoxLayout, QHBoxLayout, QLayout, QVBoxLayout, QWidget

@@ -1,7 +1,5 @@
 """Form fields for a file path, and for lists of files or other values with one entry per line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import partial
 

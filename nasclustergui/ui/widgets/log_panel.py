@@ -1,7 +1,5 @@
 """A panel that follows a stream of log lines, with filter, copy and save."""
 
-from __future__ import annotations
-
 import itertools
 import time
 from collections import deque

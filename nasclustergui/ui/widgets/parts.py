@@ -2,8 +2,6 @@
 # mypy: implicit-reexport
 # ruff: noqa: F401
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row

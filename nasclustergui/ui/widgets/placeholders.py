@@ -1,7 +1,5 @@
 """Placeholders for content that is empty, still loading or unavailable."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from PySide6.QtCore import QRectF, Qt, Signal

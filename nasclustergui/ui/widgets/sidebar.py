@@ -1,7 +1,5 @@
 """The navigation sidebar: the cluster's name, the search, the pages in groups, and the connection status."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, NamedTuple

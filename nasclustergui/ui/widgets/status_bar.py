@@ -1,7 +1,5 @@
 """The status bar: the age of the data, the cluster lock, running jobs and shortcut hints."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

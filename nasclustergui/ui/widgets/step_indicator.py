@@ -1,7 +1,5 @@
 """The list that shows how far the user has come."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, BackgroundWidget, Icon, Label, col, row, stretched

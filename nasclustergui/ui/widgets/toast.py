@@ -1,7 +1,5 @@
 """Toasts that report the result of an action. They disappear after 6 seconds; failures stay."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from PySide6.QtCore import QEvent, QObject, Signal

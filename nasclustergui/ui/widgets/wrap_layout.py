@@ -1,7 +1,5 @@
 """A horizontal layout that wraps onto the next line when it runs out of width."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QRect, QSize
 from PySide6.QtWidgets import QLayout, QLayoutItem
 

@@ -1,7 +1,5 @@
 """The first step of the connect dialog: the address of one node, and the login."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The connect dialog: address and login, host key, then what was found. It opens no other dialog on top of itself."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from enum import Enum, auto

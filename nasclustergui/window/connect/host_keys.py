@@ -1,7 +1,5 @@
 """The host keys that the connect dialog asks the user to verify, and the button that accepts them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtCore import Qt, Signal

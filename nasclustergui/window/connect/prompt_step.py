@@ -1,7 +1,5 @@
 """Password prompts that are shown inside the connect dialog."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The last step of the connect dialog: the nodes and services that were found, and what they still need."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtWidgets import QWidget

@@ -1,7 +1,5 @@
 """Opens the manual from the Help menu, and with F1 in the main window and in every dialog."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QObject, Qt

@@ -1,7 +1,5 @@
 """Shows one page of the manual in the application's fonts and colours."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from PySide6.QtCore import Qt, QUrl

@@ -1,7 +1,5 @@
 """Finds the manual's topic for what is on screen. A topic is the name of a page, or "page#section"."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.manual import HOME_TOPIC

@@ -1,7 +1,5 @@
 """The window that shows the manual, with its contents, search and history."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """The second step: what the checks found on the machines."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.cluster.setup.checks.model import CheckReport

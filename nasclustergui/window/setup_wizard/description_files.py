@@ -1,7 +1,5 @@
 """Loads and saves the wizard's description, and keeps the draft from which an unfinished setup is continued."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The fourth step: the disks to format as bricks or OSDs. None is selected until the user does so."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 

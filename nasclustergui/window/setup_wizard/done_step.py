@@ -1,7 +1,5 @@
 """The last step: the backup of the certificate authority, what comes next, and how clients connect."""
 
-from __future__ import annotations
-
 import time
 from functools import partial
 from pathlib import Path

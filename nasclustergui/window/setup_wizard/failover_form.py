@@ -1,7 +1,5 @@
 """The settings of the failover volume, on the wizard's page of services."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Shows the progress and the findings of the checks. Machines with the same finding share one entry."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from PySide6.QtWidgets import QLayout, QWidget

@@ -1,7 +1,5 @@
 """The first step: the cluster's purpose and name, its machines and the login."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The sixth step: a summary of the cluster, and the final checks that lead to the plan."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.cluster.nodes.rows import role_title

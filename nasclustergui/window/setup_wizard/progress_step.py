@@ -1,7 +1,5 @@
 """The running setup, with the progress of each node."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The choice of what the cluster is for, which decides the services that the wizard suggests."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QRadioButton, QWidget
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The third step: each machine's role, rack and address, and the storage network."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The fifth step: the optional services."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

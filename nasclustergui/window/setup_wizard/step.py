@@ -1,7 +1,5 @@
 """The base class of the wizard's steps."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from PySide6.QtCore import Signal

@@ -1,7 +1,5 @@
 """The choice between GlusterFS and a failover volume."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from PySide6.QtWidgets import QRadioButton, QWidget

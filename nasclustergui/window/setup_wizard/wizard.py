@@ -1,7 +1,5 @@
 """The dialog that leads from freshly installed machines to a running cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial

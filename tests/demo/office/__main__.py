@@ -5,8 +5,6 @@ names of a small office and written to resources/demo/office.nasrec. The other s
 own and merged into it.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import signal

@@ -1,7 +1,5 @@
 """The demo's snapshots and backups."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.demo.office.commands import change

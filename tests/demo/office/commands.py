@@ -1,7 +1,5 @@
 """The programs that the recorder starts in the lab's network: the application's command line, and visits."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The demo's containers: a stack, two services and a standalone container."""
 
-from __future__ import annotations
-
 from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.docker.compose.plans import plan_deploy

@@ -1,7 +1,5 @@
 """Sample data for the pages that the demo's story does not fill."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

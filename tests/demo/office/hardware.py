@@ -1,7 +1,5 @@
 """Fictional hardware for the demo's nodes. The lab's nodes are containers, whose disks are files without SMART data."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable

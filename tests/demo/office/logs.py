@@ -1,7 +1,5 @@
 """Add the nodes' logs and the audit log, which a window does not record."""
 
-from __future__ import annotations
-
 import time
 
 from nasclustergui.core.job import Job

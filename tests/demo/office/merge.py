@@ -1,7 +1,5 @@
 """Merge the recordings of `supplements` into the demo, where their last responses apply from start to end."""
 
-from __future__ import annotations
-
 import base64
 import json
 import math

@@ -1,7 +1,5 @@
 """Add the backup job of the shares' lab, which covers the failover volume, to the scenario's backup states."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from typing import Any

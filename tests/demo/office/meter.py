@@ -1,7 +1,5 @@
 """Measure each lab node's own resource usage. The nodes share a kernel, so their /proc shows the same for all."""
 
-from __future__ import annotations
-
 import json
 import re
 import threading

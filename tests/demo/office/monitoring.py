@@ -1,7 +1,5 @@
 """The demo's Prometheus, alert receivers, PromQL queries and scaling policy."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """The names and addresses used in the demo recording."""
 
-from __future__ import annotations
-
 import platform
 
 from tests.lab.paths import node_address, node_name

@@ -1,7 +1,5 @@
 """Turn a raw lab recording into the demo: rename things, use per-node metrics, and remove traces of the host."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

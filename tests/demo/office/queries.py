@@ -1,7 +1,5 @@
 """Record what pages and dialogs read on demand, including the answers that an ordinary recording leaves out."""
 
-from __future__ import annotations
-
 import pickle
 import re
 import time

@@ -1,7 +1,5 @@
 """Create a recording of a large cluster by duplicating the nodes and volumes of a small one."""
 
-from __future__ import annotations
-
 import json
 import re
 from contextlib import closing

@@ -1,7 +1,5 @@
 """The events that happen in the demo cluster while it is recorded."""
 
-from __future__ import annotations
-
 import subprocess
 import time
 import traceback

@@ -1,7 +1,5 @@
 """The initial contents of the demo cluster: volumes with files, load balancers, settings and containers."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The demo's shares and people, and its failover volume with a backup job."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import PurePosixPath
 

@@ -1,7 +1,5 @@
 """Record Ceph, Consul, DRBD, K3s and the shares, each in a small lab, because together they overload one machine."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Callable

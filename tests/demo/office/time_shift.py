@@ -1,7 +1,5 @@
 """Move the times in recorded answers, so that a supplement seems to have been recorded with the scenario."""
 
-from __future__ import annotations
-
 import math
 import re
 from dataclasses import dataclass

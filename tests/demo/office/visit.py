@@ -3,8 +3,6 @@
 A visit has a process and a window of its own, so it does not hold up the window that records the course of events.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import sys

@@ -1,7 +1,5 @@
 """The queries with which the restore browser reads the demo's snapshots and backups."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The raw recordings of the visits, and the times of the scenario at which their answers apply."""
 
-from __future__ import annotations
-
 import shlex
 from collections import defaultdict
 from collections.abc import Iterator

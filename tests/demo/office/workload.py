@@ -1,7 +1,5 @@
 """A background workload: file access on every volume and HTTP requests to the virtual IP."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Enumerate and run the commands of the command line that only read, with the names of the demo's objects."""
 
-from __future__ import annotations
-
 import argparse
 import io
 import shlex

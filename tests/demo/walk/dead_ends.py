@@ -1,7 +1,5 @@
 """Find what a window shows in place of data or a plan: errors, and data that is missing from the recording."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

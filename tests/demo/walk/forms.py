@@ -1,7 +1,5 @@
 """Fill in a form that is not known in advance, by trying inputs until it has no more objections."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Wait until a window has finished what the last click started."""
 
-from __future__ import annotations
-
 import time
 
 from PySide6.QtCore import QEvent, QTimer

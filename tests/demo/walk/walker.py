@@ -1,7 +1,5 @@
 """Visit the pages and run the actions that the application declares, each as far as its plan."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager

@@ -1,7 +1,5 @@
 """Draw events for two failover volumes, and judge what their clients find afterwards."""
 
-from __future__ import annotations
-
 import json
 import random
 import time

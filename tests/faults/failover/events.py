@@ -1,7 +1,5 @@
 """What can happen to failover volumes. An event lasts for its `with` block, and gets the holder's number."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager

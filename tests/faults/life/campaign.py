@@ -1,7 +1,5 @@
 """Run events on one cluster, and record what the judges and the application say after each."""
 
-from __future__ import annotations
-
 import json
 import os
 import time

@@ -1,7 +1,5 @@
 """The office's files, and a copy of what the cluster has acknowledged. Use it in the workstation's network."""
 
-from __future__ import annotations
-
 import os
 import threading
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """What happens to the cluster. The campaign handles the hardware, and follows the manual for the rest."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from pathlib import PurePosixPath
 from random import Random

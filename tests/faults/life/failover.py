@@ -1,7 +1,5 @@
 """The events and judges that differ in an office with a failover volume and no GlusterFS."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from random import Random

@@ -1,7 +1,5 @@
 """Set up the cluster and switch on its features, with the application's commands alone."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 

@@ -1,7 +1,5 @@
 """What must work after each event. The judges ask real clients and the nodes' own tools, never the application."""
 
-from __future__ import annotations
-
 import errno
 import hashlib
 import json

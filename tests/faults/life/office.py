@@ -1,7 +1,5 @@
 """The machines and workstations of the campaign. What it knows of them is saved in the lab, for a later run."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """The two kinds of storage that the office can have."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """The dialogs for addresses read the nodes, and show why a change is refused."""
 
-from __future__ import annotations
-
 from unittest.mock import Mock
 
 import pytest

@@ -1,7 +1,5 @@
 """The Nodes page: its menus, and the page of one node."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

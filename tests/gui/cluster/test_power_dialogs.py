@@ -1,7 +1,5 @@
 """The dialogs for shutting down the cluster and for its UPS."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.power.dialogs import ShutdownClusterDialog
 from nasclustergui.cluster.power.ups.dialogs import UpsSetupDialog, UpsStatusDialog
 from tests.recorded.power_states import RUNNING, shutdown_facts, ups_facts, with_ups

@@ -1,7 +1,5 @@
 """The endpoints on the Overview, the Probes page and the timeline."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

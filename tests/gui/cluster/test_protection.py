@@ -1,7 +1,5 @@
 """The Protection page and the form of a backup job."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from unittest.mock import Mock
 

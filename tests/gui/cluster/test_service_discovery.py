@@ -1,7 +1,5 @@
 """The Service discovery page, fed with catalogs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The page of a share, and the size and protection in the list of shares."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """“Update cluster…” in the window."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from types import SimpleNamespace
 

@@ -1,7 +1,5 @@
 """The forms for acquiring a lock and campaigning in an election."""
 
-from __future__ import annotations
-
 import pytest
 from PySide6.QtWidgets import QLabel, QWidget
 from pytestqt.qtbot import QtBot

@@ -1,7 +1,5 @@
 """When machine details are polled, and which errors are kept."""
 
-from __future__ import annotations
-
 from unittest.mock import MagicMock, Mock
 
 import pytest

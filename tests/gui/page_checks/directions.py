@@ -5,8 +5,6 @@ that is called a page or a tab must be one. If a sentence names a page or a tab,
 there, and not behind another tab. That the other quoted texts exist is tested in unit/project/test_manual.py.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator

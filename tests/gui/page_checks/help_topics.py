@@ -1,7 +1,5 @@
 """Check that F1 has a topic of the manual for every page and tab."""
 
-from __future__ import annotations
-
 from nasclustergui.core.manual import HOME_TOPIC, find_topic
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.pages.tabs import TabView

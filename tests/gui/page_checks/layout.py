@@ -1,7 +1,5 @@
 """Check that every page but the Overview uses the common layout."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QTabBar
 
 from nasclustergui.ui.pages.page import Page

@@ -1,7 +1,5 @@
 """Lists the ways to every page, tab, button and menu entry of a window, without pressing anything."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from enum import Enum, auto
 from typing import NamedTuple

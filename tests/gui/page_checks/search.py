@@ -3,8 +3,6 @@
 The actions are collected from the buttons and menus of the demo's pages, not from their declarations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from pkgutil import resolve_name
 

@@ -3,8 +3,6 @@
 The tables are collected from the pages, their tabs and their detail pages, not from declarations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from PySide6.QtCore import QModelIndex, Qt

@@ -1,7 +1,5 @@
 """Every page and tab passes its checks. The first test of a window walks through it, and the others use the result."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from functools import partial
 

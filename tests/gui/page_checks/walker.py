@@ -1,7 +1,5 @@
 """Show every page and tab of a window once, and let several checkers look at each."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 
 from nasclustergui.ui.pages.layout import PageLayout

@@ -1,7 +1,5 @@
 """The component sheet: every toolkit widget on one page, for visual review and for test_component_sheet.py."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QRectF, Qt
 from PySide6.QtGui import QPainter, QPaintEvent
 from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit, QProgressBar, QRadioButton, QSpinBox, QTabBar, QWidget

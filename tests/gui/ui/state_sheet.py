@@ -1,7 +1,5 @@
 """Placeholders, banners and toasts on one page, for visual review and for test_component_sheet.py."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QGridLayout, QLineEdit, QWidget
 
 from nasclustergui.core.errors import ServiceDown

@@ -1,7 +1,5 @@
 """Starting an action that was chosen in the search."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

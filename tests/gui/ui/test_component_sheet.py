@@ -1,7 +1,5 @@
 """Render the component sheet in every theme, at 200 % and in German, into tests/output for visual review."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Enter and Ctrl+Enter submit a form."""
 
-from __future__ import annotations
-
 import pytest
 from PySide6.QtCore import QSize, Qt
 from PySide6.QtWidgets import QLineEdit, QPlainTextEdit, QWidget

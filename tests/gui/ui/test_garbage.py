@@ -1,7 +1,5 @@
 """The garbage collector runs only in the GUI thread, on its timer."""
 
-from __future__ import annotations
-
 import gc
 import threading
 import weakref

@@ -1,7 +1,5 @@
 """The common page layout: tabs, filter, menus, details and the detail page."""
 
-from __future__ import annotations
-
 from unittest.mock import patch
 
 from PySide6.QtCore import QPoint, Qt

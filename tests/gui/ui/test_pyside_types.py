@@ -1,7 +1,5 @@
 """No Qt type is left for an importing thread to create."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

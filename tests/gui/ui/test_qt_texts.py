@@ -1,7 +1,5 @@
 """Qt's built-in texts follow the application's language."""
 
-from __future__ import annotations
-
 import pytest
 from PySide6.QtCore import QCoreApplication, QLocale, QTranslator
 from PySide6.QtWidgets import QDialogButtonBox, QLineEdit

@@ -1,7 +1,5 @@
 """The detail page that every row gets: opening it, going back, staying live, and its actions and links."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The row of tabs stays legible and complete when space is short."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QApplication, QHBoxLayout, QWidget
 from pytestqt.qtbot import QtBot
 

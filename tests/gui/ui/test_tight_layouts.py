@@ -1,7 +1,5 @@
 """Shared widgets stay readable when they have little space."""
 
-from __future__ import annotations
-
 import pytest
 from PySide6.QtWidgets import QWidget
 from pytestqt.qtbot import QtBot

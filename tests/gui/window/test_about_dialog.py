@@ -1,7 +1,5 @@
 """The About dialog's licence list and the text for bug reports."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

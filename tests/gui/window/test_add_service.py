@@ -1,7 +1,5 @@
 """The ways from “Add service”, the search and an error to the setup of what a cluster lacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An open cluster is recorded on this workstation unless the settings disable it."""
 
-from __future__ import annotations
-
 import os
 from contextlib import closing
 

@@ -1,7 +1,5 @@
 """Back leads from a plan, and from its failure, to the form that produced it, whichever form that is."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A bug is shown once, whichever thread raises it."""
 
-from __future__ import annotations
-
 import threading
 
 import pytest

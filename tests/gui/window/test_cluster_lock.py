@@ -1,7 +1,5 @@
 """How another administrator's cluster lock appears in the plan dialog, the status bar and the job list."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from types import SimpleNamespace
 

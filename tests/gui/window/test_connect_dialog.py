@@ -1,7 +1,5 @@
 """Connecting from one address, against in-process SSH servers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The demo, which has every subsystem, on a small screen."""
 
-from __future__ import annotations
-
 import pytest
 from PySide6.QtWidgets import QApplication, QPushButton
 from pytestqt.qtbot import QtBot

@@ -1,7 +1,5 @@
 """The demo has no dead ends: every page, detail page and declared action opens, and its story leads to its plans."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Desktop notifications: once per cause, and only while the window is inactive."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

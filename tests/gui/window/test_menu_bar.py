@@ -1,7 +1,5 @@
 """The menu bar, its shortcuts and the list of shortcuts."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Each kind of link and search result of the demo opens the detail page of its object."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

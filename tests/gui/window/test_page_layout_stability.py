@@ -1,7 +1,5 @@
 """At 1366 × 768, nothing that comes and goes moves the tabs or hides an alert's advice."""
 
-from __future__ import annotations
-
 import pytest
 from PySide6.QtCore import QPoint
 from PySide6.QtWidgets import QAbstractScrollArea, QApplication, QLabel, QWidget

@@ -1,7 +1,5 @@
 """Refreshing a plan before it is shown: slow reads, cancellation and errors."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The polling rate's event filter at the end of its window's life."""
 
-from __future__ import annotations
-
 import gc
 
 from PySide6.QtWidgets import QWidget

@@ -1,7 +1,5 @@
 """The window updates a stale list of probes in a job that the user does not see, and holds back the warning."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from unittest.mock import Mock
 

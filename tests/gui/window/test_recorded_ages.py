@@ -1,7 +1,5 @@
 """During playback, lists that were recorded earlier do not look current, and missing logs are no error."""
 
-from __future__ import annotations
-
 import pytest
 from pytestqt.qtbot import QtBot
 

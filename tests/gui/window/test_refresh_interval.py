@@ -1,7 +1,5 @@
 """The refresh interval is the same on every page and is shown in the status bar."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from dataclasses import replace

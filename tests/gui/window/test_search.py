@@ -1,7 +1,5 @@
 """The search (Ctrl+K) in the real window, on the demo recording."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterable, Iterator
 from unittest.mock import Mock

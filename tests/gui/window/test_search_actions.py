@@ -1,7 +1,5 @@
 """The actions that Ctrl+K finds lead to their views and dialogs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

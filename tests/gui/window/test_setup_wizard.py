@@ -1,7 +1,5 @@
 """The setup wizard with made-up machines. tests/lab/test_setup_wizard.py runs it against real ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

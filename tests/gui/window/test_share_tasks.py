@@ -1,7 +1,5 @@
 """The daily tasks about a share take at most six clicks from the Overview."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

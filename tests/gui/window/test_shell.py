@@ -1,7 +1,5 @@
 """The parts of the main window: sidebar, page header, status bar, banner and F6 navigation."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The window and its dialogs fit screens of 1440×900 and 1366×768, minus desktop panels and the title bar."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Importing the nodes of a new cluster from ~/.ssh/config."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """The links from a share to its volume, bricks and disks and back, and the way from a volume to a new share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """Update checks in the window, which only run if the user enables or requests them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Toasts with their undo links, links from events to logs, and the timeline's history, in the whole window."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator

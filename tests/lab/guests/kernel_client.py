@@ -1,7 +1,5 @@
 """A guest as a workstation: an ordinary user works on a share that Linux's own SMB or NFS client has mounted."""
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 from collections.abc import Callable, Iterator

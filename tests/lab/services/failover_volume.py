@@ -1,7 +1,5 @@
 """Lab service: the stand-in for the kernel's RBD client, and a failover volume that the application creates."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Handmade states with the file system "files", healthy and with each of its problems."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

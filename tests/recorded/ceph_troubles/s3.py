@@ -1,7 +1,5 @@
 """Handmade states of a Ceph cluster with an object store, healthy and with each kind of problem."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.subsystems.ceph.gateways.model import GatewayService, S3Settings

@@ -1,7 +1,5 @@
 """`toy silence NODE`."""
 
-from __future__ import annotations
-
 import argparse
 
 from nasclustergui.console.words import Words, finish

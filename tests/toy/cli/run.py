@@ -1,7 +1,5 @@
 """Answers `toy …`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.changes import carry_out_as

@@ -1,7 +1,5 @@
 """The arguments of every command: help texts, ordering, and values that begin with a dash."""
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """`status --check`: no output or a single line, and exit statuses for Nagios and Icinga."""
 
-from __future__ import annotations
-
 import json
 import socket
 import time

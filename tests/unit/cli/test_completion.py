@@ -1,7 +1,5 @@
 """Tab completion, through the script that `completion` prints."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil

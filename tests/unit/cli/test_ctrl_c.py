@@ -1,7 +1,5 @@
 """Ctrl-C ends any wait, even for an unresponsive node, and nothing starts after it."""
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

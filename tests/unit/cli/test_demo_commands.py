@@ -1,7 +1,5 @@
 """Every command that only reads works on the demo."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.console.exit_codes import Exit

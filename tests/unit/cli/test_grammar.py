@@ -1,7 +1,5 @@
 """All commands use the same verbs, and the names of earlier releases still lead to the same commands."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """The command line: argument parsing, exit statuses, Ctrl-C, commands on local files, and never importing Qt."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

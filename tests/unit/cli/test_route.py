@@ -1,7 +1,5 @@
 """`profile route`: how the application reaches a host."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`show NAME` prints the object that `list` has under that name."""
 
-from __future__ import annotations
-
 import json
 from argparse import Namespace
 from pathlib import Path

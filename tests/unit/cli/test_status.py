@@ -1,7 +1,5 @@
 """`status` as JSON and as text. Unknown values are null, never guessed."""
 
-from __future__ import annotations
-
 import json
 import math
 from dataclasses import replace

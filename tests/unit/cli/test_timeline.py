@@ -1,7 +1,5 @@
 """`timeline` on a live cluster: stored events and the nodes' journals, merged and filtered."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Iterator

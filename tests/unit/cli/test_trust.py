@@ -1,7 +1,5 @@
 """`profile trust` against in-process SSH servers, interactively and with fingerprints from a script."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Changing addresses and names: refusals, plans, and the edits that run on the nodes."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from dataclasses import replace

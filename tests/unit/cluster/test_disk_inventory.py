@@ -1,7 +1,5 @@
 """The table of all disks, and `node disk status`."""
 
-from __future__ import annotations
-
 import json
 from argparse import Namespace
 from dataclasses import replace

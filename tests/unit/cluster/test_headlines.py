@@ -1,7 +1,5 @@
 """Every headline of the overall status appears in the timeline exactly once."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

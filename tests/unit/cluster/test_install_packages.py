@@ -1,7 +1,5 @@
 """The plan that installs missing packages, and how errors offer it."""
 
-from __future__ import annotations
-
 from unittest.mock import Mock
 
 import pytest

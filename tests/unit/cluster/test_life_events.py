@@ -3,8 +3,6 @@
 `lab/desired_state` judges the results on real services.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """One status for each object: how it is derived, and that the topology, the links and the commands show it."""
 
-from __future__ import annotations
-
 import json
 from contextlib import nullcontext
 from dataclasses import replace

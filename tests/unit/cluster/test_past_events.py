@@ -1,7 +1,5 @@
 """Events from before the window was opened, read from the nodes' journals and from etcd."""
 
-from __future__ import annotations
-
 import json
 from typing import Any, cast
 

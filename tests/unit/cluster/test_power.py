@@ -1,7 +1,5 @@
 """The plans for shutdown, start and UPS, and the UPS's problems."""
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import replace
 

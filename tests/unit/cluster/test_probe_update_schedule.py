@@ -1,7 +1,5 @@
 """A window updates a stale list of probes by itself, and leaves everything else to the administrator."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What the Protection page says about volumes and shares."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

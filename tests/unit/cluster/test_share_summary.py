@@ -1,7 +1,5 @@
 """What a share's page and `share summary` say, and what they refuse to say."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from unittest.mock import Mock
 

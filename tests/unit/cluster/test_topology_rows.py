@@ -1,7 +1,5 @@
 """The rows that the subsystems contribute to the topology, live and in a failure simulation."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The total of the Overview counts every storage system."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.cluster.overview.total_storage import storage_tile

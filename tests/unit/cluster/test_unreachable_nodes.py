@@ -1,7 +1,5 @@
 """Problems for offline and unresponsive nodes state the effect on file access first, then what to do."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

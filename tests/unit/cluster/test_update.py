@@ -1,7 +1,5 @@
 """The plan that brings a cluster up to date."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The window and the nodes' collector judge the status of a UPS alike."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 

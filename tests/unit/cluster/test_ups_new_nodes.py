@@ -1,7 +1,5 @@
 """What a new node gets of the cluster's UPS configuration."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

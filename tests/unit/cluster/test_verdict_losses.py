@@ -1,7 +1,5 @@
 """Losing a further node, brick or reading never improves the verdict of any cluster."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Any
 

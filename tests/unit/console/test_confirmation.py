@@ -1,7 +1,5 @@
 """Which names `--confirm` accepts, and what `--yes` prints."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 from unittest.mock import Mock

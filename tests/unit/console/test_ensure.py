@@ -1,7 +1,5 @@
 """`--ensure`: changes that are already in effect, partly done, or in conflict with another object."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Text from a cluster or a recording cannot control the terminal."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.console import terminal

@@ -1,7 +1,5 @@
 """Command output: full disks, closed pipes, and plain spaces for scripts."""
 
-from __future__ import annotations
-
 import errno
 import io
 import os

@@ -1,7 +1,5 @@
 """Arguments from shells that leave "~" alone, or that turn Unix paths into Windows paths."""
 
-from __future__ import annotations
-
 import json
 import os
 from argparse import Namespace

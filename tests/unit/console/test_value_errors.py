@@ -1,7 +1,5 @@
 """An invalid option value is answered with what was expected, not with the name of a Python function."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """Bug reports: a private, size-limited log without secrets."""
 
-from __future__ import annotations
-
 import threading
 from pathlib import Path
 

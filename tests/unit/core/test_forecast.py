@@ -1,7 +1,5 @@
 """Forecasts with confidence intervals, and no forecast without clear growth."""
 
-from __future__ import annotations
-
 import math
 
 import numpy as np

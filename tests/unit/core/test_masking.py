@@ -1,7 +1,5 @@
 """Secrets in commands and in the audit log are masked centrally, whichever subsystem built the plan."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from pathlib import Path

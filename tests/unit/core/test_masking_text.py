@@ -1,7 +1,5 @@
 """Secrets are removed from stored text, and everything else is preserved exactly."""
 
-from __future__ import annotations
-
 import json
 import random
 import string

@@ -1,7 +1,5 @@
 """A node program gets the modules of the library that it imports, whether it is installed or sent."""
 
-from __future__ import annotations
-
 import ast
 import subprocess
 import sys

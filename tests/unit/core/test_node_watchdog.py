@@ -1,7 +1,5 @@
 """The guard of the node programs ends tools that hang, and reports runs that are stuck."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """A task that is cancelled by itself, such as at a password prompt, is no bug."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.core.errors import Cancelled

@@ -1,7 +1,5 @@
 """Plans as data: risk levels, JSON round trips and confirmation."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Rebuilding plans from fresh state: what is read, what counts as a change, and how the executor reacts."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace

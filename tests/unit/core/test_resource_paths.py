@@ -1,7 +1,5 @@
 """Which resource paths overlap."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.core.resource_paths import resource_path, resources_overlap

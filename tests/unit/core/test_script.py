@@ -1,7 +1,5 @@
 """Exported scripts, run by /bin/sh with a fake `ssh` that executes locally and logs its arguments."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

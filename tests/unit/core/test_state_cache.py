@@ -1,7 +1,5 @@
 """Results are reused only while nothing but the read times changes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.i18n import _, set_language

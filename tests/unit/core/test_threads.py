@@ -1,7 +1,5 @@
 """Interruptible waiting: deadlines, cancellation, the adaptive semaphore and the daemon thread pool."""
 
-from __future__ import annotations
-
 import threading
 
 import pytest

@@ -1,7 +1,5 @@
 """How the topology is arranged and collapsed, and how its nodes are described."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.topology import Layer, Topology, TopologyMember, TopologyNode, TopologyRow

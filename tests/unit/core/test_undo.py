@@ -1,7 +1,5 @@
 """Building an undo plan from the undo commands of a finished plan's steps."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Typed checks: their stored form, and how a driver tests them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The executor: refusing, running, logging and rolling back plans, and reporting the outcome."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The executor and the cluster lock, cleanup steps and follow-up plans."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Groups of steps that run in parallel across nodes."""
 
-from __future__ import annotations
-
 import json
 import threading
 from dataclasses import asdict

@@ -1,7 +1,5 @@
 """The executor reports a step as done only after its postconditions have been observed."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass, field
 

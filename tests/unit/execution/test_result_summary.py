@@ -1,7 +1,5 @@
 """A job's output shows the driver's summary, while the audit log keeps the raw output."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 import pytest

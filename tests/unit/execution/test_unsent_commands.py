@@ -1,7 +1,5 @@
 """With the real SSH client, a command that was never sent counts as "not run" rather than "unknown"."""
 
-from __future__ import annotations
-
 import socket
 
 import pytest

@@ -1,7 +1,5 @@
 """What is particular to Consul as the cluster's store, against a real server on loopback."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import uuid

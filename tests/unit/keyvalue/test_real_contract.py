@@ -1,7 +1,5 @@
 """The contract of `KeyValueStore`. Every test runs on real etcd and on real Consul."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress

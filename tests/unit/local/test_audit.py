@@ -1,7 +1,5 @@
 """The audit log: hash chain, permissions, and resilience to crashes, full disks and concurrent writers."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

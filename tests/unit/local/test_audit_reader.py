@@ -1,7 +1,5 @@
 """Reading the audit log as a list of changes: grouping, incremental reads and damaged files."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

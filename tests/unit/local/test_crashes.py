@@ -1,7 +1,5 @@
 """A process killed by a fatal signal leaves a report, which the next one finds."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """If the window cannot open, the application prints the reason and a hint."""
 
-from __future__ import annotations
-
 import os
 import platform
 import re

@@ -1,7 +1,5 @@
 """The licences of all installed components."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui import __version__

@@ -1,7 +1,5 @@
 """Profile files: reading, validating, writing and finding them, including hostile values."""
 
-from __future__ import annotations
-
 import os
 import tomllib
 from dataclasses import replace

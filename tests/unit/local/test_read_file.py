@@ -1,7 +1,5 @@
 """A file that the user selects is read completely or rejected, never truncated."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

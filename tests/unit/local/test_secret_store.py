@@ -1,7 +1,5 @@
 """Storing, prompting for and forgetting secrets, and loading damaged settings."""
 
-from __future__ import annotations
-
 import sys
 from dataclasses import dataclass, field
 from pathlib import Path

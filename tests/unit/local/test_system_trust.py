@@ -1,7 +1,5 @@
 """Every TLS client trusts the system's CAs, unless the profile names a CA: then it trusts only that one."""
 
-from __future__ import annotations
-
 import ssl
 import sys
 import threading

@@ -1,7 +1,5 @@
 """The filter for RBD devices, judged by LVM's own parser."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

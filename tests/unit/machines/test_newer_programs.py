@@ -1,7 +1,5 @@
 """A program from a later release is no problem: it causes no drift, no need and no plan, and is never overwritten."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from pathlib import Path

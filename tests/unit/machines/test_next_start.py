@@ -1,7 +1,5 @@
 """Predicting whether etcd and glusterd would start after a reboot, from sample files."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

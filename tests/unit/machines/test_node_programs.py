@@ -1,7 +1,5 @@
 """What follows from the declaration of the node programs."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

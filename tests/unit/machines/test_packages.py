@@ -1,7 +1,5 @@
 """The package helper with a fake apt-get. tests/lab/test_packages.py uses the real one."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

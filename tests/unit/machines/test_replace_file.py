@@ -1,7 +1,5 @@
 """The file step in a real shell: whatever fails, the file is the old or the new one, with its owner and mode."""
 
-from __future__ import annotations
-
 import os
 import signal
 import stat

@@ -1,7 +1,5 @@
 """The portable file runs, installs and uninstalls itself, tested with a one-line program as its payload."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The benchmark runner finds benchmarks by name, and fails only for those that it cannot run."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from types import ModuleType

@@ -1,7 +1,5 @@
 """Every text has a complete German translation with the same placeholders."""
 
-from __future__ import annotations
-
 import ast
 import gettext
 import re

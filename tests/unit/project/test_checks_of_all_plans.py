@@ -1,7 +1,5 @@
 """The drivers find and load every check that a plan names, also as earlier releases stored it."""
 
-from __future__ import annotations
-
 import json
 import pkgutil
 from importlib import import_module

@@ -1,7 +1,5 @@
 """The manual's command reference matches the argument parser."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.tools.command_reference import PAGE_TEXTS, page_path, render_page

@@ -1,7 +1,5 @@
 """Names that are looked up by string, which the type checker cannot see, refer to something that exists."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser
 from collections.abc import Iterator
 from dataclasses import fields

@@ -1,7 +1,5 @@
 """The plans of an office's daily work begin with their effect on people and files."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from importlib import import_module

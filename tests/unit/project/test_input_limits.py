@@ -4,8 +4,6 @@ space.
 The CPU time limit only ends runs that would otherwise never end.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -4,8 +4,6 @@ Text in **bold** or *italics* must be a UI text: a button, page, state, or messa
 variable parts. Plain emphasis starts with a lower-case letter or ends like a sentence.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """`nascluster_node`, the library of the node programs."""
 
-from __future__ import annotations
-
 import os
 import stat
 import sys

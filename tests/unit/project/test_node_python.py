@@ -1,7 +1,5 @@
 """The Python code in `resources/` runs on the oldest version that a node may have."""
 
-from __future__ import annotations
-
 import ast
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Node scripts are files, which the linters see, and `systemctl` commands come from `machines.units`."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

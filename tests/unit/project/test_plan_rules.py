@@ -1,7 +1,5 @@
 """Rules for code that builds plans: it declares what it touches, and its refusals work with `--ensure`."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """A plan that installs a service opens its ports in an active firewall, and its peer ports only to known sources."""
 
-from __future__ import annotations
-
 import pkgutil
 import re
 from collections import defaultdict

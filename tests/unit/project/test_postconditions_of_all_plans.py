@@ -1,7 +1,5 @@
 """Every plan states how its result is verified, or why it cannot be."""
 
-from __future__ import annotations
-
 import ast
 import pkgutil
 import re

@@ -1,7 +1,5 @@
 """Every problem that the application can report has a button. A GUI test checks where each button leads."""
 
-from __future__ import annotations
-
 import sys
 
 import pytest

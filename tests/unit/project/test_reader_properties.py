@@ -2,8 +2,6 @@
 input.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import random

@@ -1,7 +1,5 @@
 """Every recorded output of the gluster CLI is classified correctly, and the checking tool reports it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

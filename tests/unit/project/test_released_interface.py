@@ -3,8 +3,6 @@
 See `tests.recorded.released` for the list and its notation.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import sys

@@ -1,7 +1,5 @@
 """The `run` script keeps a working virtual environment and replaces it atomically."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import platform

@@ -1,7 +1,5 @@
 """The window and `status` start without importing slow libraries that they do not need yet."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

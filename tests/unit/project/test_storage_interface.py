@@ -1,7 +1,5 @@
 """Shares, backups and restores should ask `ShareStorage`. The list of files that name GlusterFS may only shrink."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

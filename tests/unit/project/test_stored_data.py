@@ -4,8 +4,6 @@ The files in `tests/recorded/release_f3df4f8d` were written by that commit on a 
 the stored name of every field and the value of every enum member in recordings and in etcd.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from contextlib import closing

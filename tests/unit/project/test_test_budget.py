@@ -1,7 +1,5 @@
 """Which further parts CI runs after `./run test`, and that each gets its turn."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

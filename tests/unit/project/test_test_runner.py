@@ -1,7 +1,5 @@
 """The test runner: retrying, resuming, and counting results so that no failure looks like a pass."""
 
-from __future__ import annotations
-
 import math
 import os
 import signal

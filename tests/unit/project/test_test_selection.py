@@ -1,7 +1,5 @@
 """Which parts `./run test` selects, and that no test and no folder is left out."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

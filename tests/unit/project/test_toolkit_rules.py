@@ -1,7 +1,5 @@
 """Rules for the UI toolkit: only bundled icons, no style sheets, and a licence next to every bundled resource."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Names and addresses are replaced consistently, and other text is unchanged."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

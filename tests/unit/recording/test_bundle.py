@@ -1,7 +1,5 @@
 """Incident bundles: contents, omitted parts and anonymization."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 import time

@@ -1,7 +1,5 @@
 """The demo recording covers every subsystem and reveals nothing about the machine that made it."""
 
-from __future__ import annotations
-
 import re
 import socket
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 If this fails after you change a state class, give new fields a default and keep the names of existing fields.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Recording a real etcd: all keys and changes, or only the application's keys if the store is large."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator

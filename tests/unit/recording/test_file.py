@@ -1,7 +1,5 @@
 """Recording files: round trips, and clear errors for unreadable files."""
 
-from __future__ import annotations
-
 import errno
 import random
 import sqlite3

@@ -1,7 +1,5 @@
 """A recorded etcd responds as the real one did at that time, and allows no changes."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Logs in a recording are read the same way as logs on nodes."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import closing

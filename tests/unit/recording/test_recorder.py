@@ -1,7 +1,5 @@
 """Recording errors never affect the caller, and recording resumes as soon as possible."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import closing

@@ -1,7 +1,5 @@
 """The demos of earlier releases, which have every subsystem, still play back. They come from the Git history."""
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 from contextlib import closing

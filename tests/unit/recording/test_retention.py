@@ -1,7 +1,5 @@
 """Daily recordings are kept and rotated despite disk problems, clock jumps and crashes."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sqlite3

@@ -1,7 +1,5 @@
 """Feed secrets into every input of a recorder, then search its file for them, both raw and decompressed."""
 
-from __future__ import annotations
-
 import base64
 import json
 import random

@@ -1,7 +1,5 @@
 """Writing subsystem states to a recording and reading them back."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from dataclasses import replace

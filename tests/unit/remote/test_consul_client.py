@@ -1,7 +1,5 @@
 """Fail-over and the outcome of writes, with agents that send canned bytes."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 import pytest

@@ -1,7 +1,5 @@
 """HTTP requests to a service on a node's loopback interface, through an in-process SSH server."""
 
-from __future__ import annotations
-
 import json
 import socket
 import threading

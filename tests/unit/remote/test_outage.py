@@ -1,7 +1,5 @@
 """Measuring outages against a local test server."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer

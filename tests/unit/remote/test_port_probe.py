@@ -1,7 +1,5 @@
 """The probe for unknown protocols, against servers on the loopback interface."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import threading

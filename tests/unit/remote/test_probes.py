@@ -1,7 +1,5 @@
 """The probes against real sockets and directories, in this process and in the program that runs on a node."""
 
-from __future__ import annotations
-
 import ast
 import json
 import os

@@ -1,7 +1,5 @@
 """Parsing the replies of the metrics loop."""
 
-from __future__ import annotations
-
 import math
 import shutil
 import subprocess

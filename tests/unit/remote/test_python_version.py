@@ -1,7 +1,5 @@
 """A node whose Python is too old is refused by name, before anything runs on it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The metrics sampler against in-process SSH servers that run the real loop in a real shell."""
 
-from __future__ import annotations
-
 import math
 import sys
 import threading

@@ -1,7 +1,5 @@
 """A server that requires client certificates is reported the same way with every TLS version."""
 
-from __future__ import annotations
-
 import socket
 import ssl
 import threading

@@ -1,7 +1,5 @@
 """The update check, against a local test server."""
 
-from __future__ import annotations
-
 import base64
 import importlib.util
 import json

@@ -1,7 +1,5 @@
 """A plan ends with the needs that it causes and has announced, and with no others."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import dataclass, replace

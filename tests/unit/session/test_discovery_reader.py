@@ -1,7 +1,5 @@
 """Repeated scans of all nodes, live and in a recording."""
 
-from __future__ import annotations
-
 import time
 from contextlib import closing
 from pathlib import Path

@@ -3,8 +3,6 @@
 A lower count of commands or connections needs as good a reason as a higher one, since a fault may then show later.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Which misses count, and when probes run. A scripted network stands in for the probes themselves."""
 
-from __future__ import annotations
-
 import threading
 from dataclasses import replace
 from types import SimpleNamespace

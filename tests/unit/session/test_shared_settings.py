@@ -1,7 +1,5 @@
 """Cluster-wide settings, stored in etcd or, for a cluster without etcd, in local files."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """An offline or unresponsive node must not delay the results of the others. Runs against in-process SSH servers."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from collections.abc import Callable, Iterator

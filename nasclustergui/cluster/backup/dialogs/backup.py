@@ -1,7 +1,5 @@
 """The dialog that writes a cluster backup."""
 
-from __future__ import annotations
-
 import os
 from contextlib import ExitStack, closing
 from pathlib import Path

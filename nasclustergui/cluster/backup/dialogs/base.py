@@ -1,7 +1,5 @@
 """A form that plans, confirms and runs by itself, because a restore has no open cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import ExitStack
 from functools import partial

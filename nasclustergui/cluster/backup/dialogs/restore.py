@@ -1,7 +1,5 @@
 """The dialog that restores this workstation or the nodes."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack

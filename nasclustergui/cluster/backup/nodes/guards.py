@@ -1,7 +1,5 @@
 """The reasons to refuse a restore of the nodes. Each function raises InvalidInput. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from nasclustergui.cluster.backup.model import ClusterBackup, SavedNode

@@ -1,7 +1,5 @@
 """The facts that the restore of the nodes is planned from."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path

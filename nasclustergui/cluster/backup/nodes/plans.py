@@ -1,7 +1,5 @@
 """The plan that restores all nodes. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Read the reinstalled machines. Nothing is changed. Call it in a worker thread."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The session that restores the nodes. Call its methods in a worker thread."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The `profile discover HOST` command: discover a cluster from one address, and print or save its profile."""
 
-from __future__ import annotations
-
 import os
 from argparse import Namespace
 from collections.abc import Sequence

@@ -3,8 +3,6 @@
 A "gap" is a service that runs on a node, or a member of a service, that the application does not check.
 """
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 from functools import partial

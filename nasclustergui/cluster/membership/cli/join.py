@@ -3,8 +3,6 @@
 The heartbeat is a systemd service on each node that keeps the node's registration in etcd or Consul alive.
 """
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace

@@ -3,8 +3,6 @@
 Promoting makes a worker a manager, which is a node that is an etcd member; demoting reverses that.
 """
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

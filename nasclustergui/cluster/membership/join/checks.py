@@ -6,8 +6,6 @@ The heartbeat is a systemd service on each node that keeps the node's registrati
 that is also an etcd member.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from itertools import chain

@@ -3,8 +3,6 @@
 The heartbeat is a systemd service on each node that keeps the node's registration in etcd alive.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass, field, fields, replace
 

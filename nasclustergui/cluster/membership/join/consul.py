@@ -1,7 +1,5 @@
 """The checks and steps for a node's heartbeat and login in a cluster with Consul. No I/O."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinFacts, JoinFinding
 from nasclustergui.core.command import Secret
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """The firewall rules that a join needs. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

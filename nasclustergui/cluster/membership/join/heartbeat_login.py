@@ -3,8 +3,6 @@
 The heartbeat is the systemd service that keeps a node's registration in etcd alive.
 """
 
-from __future__ import annotations
-
 import secrets
 import time
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """The preflight checks for joining the pool and etcd, their findings, and the facts they are based on."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Preflight checks of name resolution and ports between a joining machine and the other nodes. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinFacts, JoinFinding

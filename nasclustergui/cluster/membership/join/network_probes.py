@@ -1,7 +1,5 @@
 """Probe name resolution, ports and etcd access between a joining machine and the nodes. Runs in worker threads."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace

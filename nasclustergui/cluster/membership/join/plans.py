@@ -7,8 +7,6 @@ The heartbeat is a systemd service on each node that keeps the node's registrati
 that is also an etcd member. `lifecycle_steps` are what other subsystems add to the join.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Postconditions of the steps that prepare a machine for joining, and of their undo steps."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from nasclustergui.core.i18n import _

@@ -4,8 +4,6 @@ Runs in worker threads and changes nothing. A machine that is not in the profile
 otherwise the session's connection is used.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Read the facts about a joining machine and the cluster that it joins. Runs in worker threads and changes nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace

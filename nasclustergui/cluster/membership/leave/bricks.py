@@ -6,8 +6,6 @@ node. The node can leave the pool and etcd only after all of its bricks have mov
 A `RemovalPlanPart` holds steps with their consequences, or the findings that block them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The dialogs for draining a node and for removing it, including the choice of brick destinations (Qt)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

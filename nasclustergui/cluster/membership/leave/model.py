@@ -1,7 +1,5 @@
 """The facts about a node that is being drained or removed from the pool and etcd."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

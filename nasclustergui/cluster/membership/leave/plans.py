@@ -6,8 +6,6 @@ A plan contains only the remaining steps, in an order that keeps etcd and the po
 add to a plan.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Read the facts for draining or removing a node, whether it is running or dead. Runs in worker threads."""
 
-from __future__ import annotations
-
 import platform
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A conservative suggestion that the cluster could do without one of its nodes. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """Helpers shared by the `node` commands: checking node names and printing effects."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Collection, Iterable
 

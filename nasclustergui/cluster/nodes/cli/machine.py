@@ -1,7 +1,5 @@
 """The commands `node show`, `node versions` and `node clock`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial

@@ -4,8 +4,6 @@ This module is loaded for every such command, so the handlers (`run(session, opt
 imported on demand.
 """
 
-from __future__ import annotations
-
 import argparse
 
 from nasclustergui.console.commands import CommandGroup, duration_in_seconds, non_negative_int

@@ -1,7 +1,5 @@
 """The Disks tab: disks with their SMART data and file systems, and arrays."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.disks.objects import (
     disk_row_key,
     has_io_errors,

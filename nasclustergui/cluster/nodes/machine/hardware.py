@@ -1,7 +1,5 @@
 """The Hardware tab: firmware data, CPU, memory and temperatures."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.nodes.machine.status_text import machine_type_text

@@ -1,7 +1,5 @@
 """Problems with the disks, arrays and clocks of the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.cluster.disks.alerts import disk_problem_key, fault_title

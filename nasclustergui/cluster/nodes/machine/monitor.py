@@ -1,7 +1,5 @@
 """Poll the details of all machines every few minutes, and of one machine whenever its tabs are viewed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The Network tab: interfaces, bonds and MTU mismatches."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.cluster.nodes.machine.health import machine_facts_by_node

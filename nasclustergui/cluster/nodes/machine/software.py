@@ -1,7 +1,5 @@
 """The Software tab: this node's updates, pending restarts and clock, and the versions on all nodes."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.nodes.machine import status_text

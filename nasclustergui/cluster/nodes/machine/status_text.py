@@ -3,8 +3,6 @@
 A "theme state" is a name such as "ok" or "warn" that selects the icon and colour of a text.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext

@@ -1,7 +1,5 @@
 """The tabs of a node's page. A tab is read when it becomes visible, every minute, and on request."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Building blocks of the detail tabs: a table with a note above it, and cell helpers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtWidgets import QWidget

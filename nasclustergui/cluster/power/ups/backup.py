@@ -1,7 +1,5 @@
 """Save and restore Network UPS Tools with the shutdown scripts."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.cluster.power.ups.checks import node_is_protected

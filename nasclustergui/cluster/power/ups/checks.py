@@ -1,7 +1,5 @@
 """Verify that a node is protected by the UPS."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.cluster.power.model import DRIVER

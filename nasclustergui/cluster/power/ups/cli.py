@@ -1,7 +1,5 @@
 """The `cluster ups` commands."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

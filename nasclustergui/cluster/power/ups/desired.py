@@ -1,7 +1,5 @@
 """The UPS's part in the desired state of the nodes, and in the removal of one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from nasclustergui.cluster.power.ups.plans import removal_steps

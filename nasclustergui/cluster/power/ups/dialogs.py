@@ -1,7 +1,5 @@
 """The dialogs that show and set up the UPS (Qt)."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize, Signal
 from PySide6.QtWidgets import QComboBox, QLineEdit, QWidget
 

@@ -1,7 +1,5 @@
 """Render NUT's configuration and the script that shuts a node down on low battery."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Mapping

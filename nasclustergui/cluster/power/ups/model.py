@@ -1,7 +1,5 @@
 """The settings and facts of a UPS setup."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Mapping
 from dataclasses import dataclass, field

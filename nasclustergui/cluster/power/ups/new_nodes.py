@@ -1,7 +1,5 @@
 """Give a joined, rebuilt or replaced node the UPS configuration of the others. No I/O. See docs/design/power.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

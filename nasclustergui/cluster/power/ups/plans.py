@@ -1,7 +1,5 @@
 """Plan to set up and remove Network UPS Tools. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.cluster.power.shutdown_plans import order_obstacles

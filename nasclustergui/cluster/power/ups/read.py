@@ -1,7 +1,5 @@
 """Read the facts for a UPS setup. Runs in worker threads."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.cluster.power.read import read_shutdown_facts

@@ -1,7 +1,5 @@
 """Read what new nodes lack of the cluster's UPS configuration. Runs in worker threads."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

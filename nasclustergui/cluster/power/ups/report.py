@@ -1,7 +1,5 @@
 """Describe the UPS and the protection of the nodes. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict, replace
 from typing import Any

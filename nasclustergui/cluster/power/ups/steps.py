@@ -1,7 +1,5 @@
 """The steps that configure NUT on a node."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.cluster.power.ups import files

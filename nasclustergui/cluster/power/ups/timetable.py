@@ -1,7 +1,5 @@
 """How long the battery must last for a shutdown."""
 
-from __future__ import annotations
-
 # The primary tells the UPS to cut the power when it halts, so the other nodes get this many seconds more.
 PRIMARY_DELAY = 20
 _HALT_SECONDS = 30  # An allowance for the operating system's own shutdown

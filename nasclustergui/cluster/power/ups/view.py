@@ -1,7 +1,5 @@
 """The UPS on the Nodes page (Qt)."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.power.health import ups_problems
 from nasclustergui.cluster.power.ups.report import ups_summaries
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """The dialog in which the user chooses a share or volume, a time, and the files to restore."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

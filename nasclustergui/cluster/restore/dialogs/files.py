@@ -1,7 +1,5 @@
 """The right side of the browser: a folder, search results, or the versions of a file."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Loads restore points as they arrive, so that an unreachable repository does not hold up the others."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The tables of the browser. A row of files or versions carries a `FileVersion`."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.restore import texts
 from nasclustergui.cluster.restore.model import CurrentState, EntryKind, FileEntry, FileVersion, RestorePoint
 from nasclustergui.core.clock import is_playback

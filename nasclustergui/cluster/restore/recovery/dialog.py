@@ -1,7 +1,5 @@
 """The dialog that restores everything from a backup."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSignalBlocker, QSize
 from PySide6.QtWidgets import QCheckBox, QComboBox, QWidget
 

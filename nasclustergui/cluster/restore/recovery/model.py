@@ -1,7 +1,5 @@
 """What a recovery is planned from."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from nasclustergui.cluster.restore.model import (

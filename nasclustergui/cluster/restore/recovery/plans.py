@@ -1,7 +1,5 @@
 """The plan that restores everything from one backup. No I/O."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Read a backup and the new cluster. Nothing is changed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.cluster.restore.configuration import read_saved_files, read_saved_server

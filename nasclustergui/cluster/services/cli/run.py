@@ -1,7 +1,5 @@
 """The handlers of the `services` commands."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Checks of what a failover volume needs of a machine. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.cluster.setup.checks.model import CheckResult, MachineSurvey

@@ -1,7 +1,5 @@
 """What is known about the machines before the setup, and the findings of the checks."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

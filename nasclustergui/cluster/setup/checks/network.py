@@ -1,7 +1,5 @@
 """Checks of names, addresses, ports and the network between all pairs of machines. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from ipaddress import ip_interface
 

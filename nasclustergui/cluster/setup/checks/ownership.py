@@ -3,8 +3,6 @@
 Before it installs anything, the setup writes the names of the cluster and of the node to a file on the machine.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

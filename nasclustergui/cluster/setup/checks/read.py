@@ -1,7 +1,5 @@
 """Survey the machines and the network between them. Runs in a worker thread and changes nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

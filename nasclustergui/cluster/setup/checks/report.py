@@ -1,7 +1,5 @@
 """Run all checks on the surveys of the machines. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from nasclustergui.cluster.setup.checks.model import CheckReport, MachineSurvey, SetupCheck, SetupFinding

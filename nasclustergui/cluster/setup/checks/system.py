@@ -1,7 +1,5 @@
 """Checks of a machine's distribution, services, clock and size. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from statistics import mode
 

@@ -1,7 +1,5 @@
 """Steps that put the web UI and API load balancers behind a virtual IP on the managers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Steps that set up Ceph on the managers and workers, with an OSD on each of their disks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

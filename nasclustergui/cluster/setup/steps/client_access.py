@@ -1,7 +1,5 @@
 """Who may reach GlusterFS: the sources for the firewalls, and auth.allow for the volumes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

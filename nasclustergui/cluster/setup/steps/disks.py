@@ -1,7 +1,5 @@
 """The disks of the description, as disks to prepare and as file systems for the first volume."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """TLS for GlusterFS on the new machines, and what stays unencrypted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.cluster.gluster_tls.consequences import unencrypted_consequence

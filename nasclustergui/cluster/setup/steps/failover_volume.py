@@ -1,7 +1,5 @@
 """Steps that create the failover volume with clustered SMB, or let further machines serve it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.cluster.setup.description import FailoverVolumeDescription

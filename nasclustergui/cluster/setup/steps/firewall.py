@@ -1,7 +1,5 @@
 """The ports that each machine needs, and the steps that open them in an active firewall."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

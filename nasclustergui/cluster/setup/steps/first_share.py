@@ -1,7 +1,5 @@
 """Steps that create the first share, with a recycle bin and, where the volume has snapshots, previous versions."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.cluster.setup.model import SetupFacts

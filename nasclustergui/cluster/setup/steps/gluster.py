@@ -3,8 +3,6 @@
 Peers and bricks are named by IP address, so that clients need no name resolution.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Steps that set up Prometheus and log collection. An existing central node and its retention are kept."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.cluster.setup.model import SetupFacts, SetupPart

@@ -1,7 +1,5 @@
 """Steps that set a machine's host name and make the names of all nodes resolvable on it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from nasclustergui.cluster.membership.join.postconditions import names_resolve

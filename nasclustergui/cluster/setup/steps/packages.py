@@ -1,7 +1,5 @@
 """The step that installs a machine's packages. Prometheus and log collection install their own."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.cluster.setup.model import SetupFacts, SetupMachineFacts, SetupPart

@@ -1,7 +1,5 @@
 """Steps that set up clustered SMB on the managers and workers."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.cluster.setup.model import SetupFacts, SetupPart

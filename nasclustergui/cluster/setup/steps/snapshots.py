@@ -1,7 +1,5 @@
 """Steps that schedule snapshots of the first volume."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.cluster.setup.model import SetupFacts

@@ -1,7 +1,5 @@
 """Steps that create the swarm and join the nodes to it. The cluster's managers are also Swarm managers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

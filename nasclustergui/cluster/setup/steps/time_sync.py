@@ -1,7 +1,5 @@
 """Steps that keep a machine's clock synchronised. A time service that is already installed is used."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.cluster.setup.model import SystemFacts

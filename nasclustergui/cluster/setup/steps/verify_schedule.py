@@ -1,7 +1,5 @@
 """The step that schedules the verification of the first volume."""
 
-from __future__ import annotations
-
 from nasclustergui.cluster.setup.model import SetupFacts
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The live feed of changes, with its connection status and the diff of the selected change."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QTimer, Signal
 from PySide6.QtWidgets import QCheckBox, QWidget
 

@@ -1,7 +1,5 @@
 """The side-by-side diff, and the columns and status texts shared by the views of the Changes tab."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from PySide6.QtGui import QTextCursor, QTextFormat

@@ -1,7 +1,5 @@
 """The editing state of the Keys tab: reads the selected key, keeps unsaved drafts, and detects conflicts on saving."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Runs the actions on keys and folders."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The items of the key tree: folders, keys, and placeholders for rows that are not loaded yet."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum

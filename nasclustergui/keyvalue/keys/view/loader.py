@@ -1,7 +1,5 @@
 """Loads the tree's pages, key counts and values as they scroll into view, and watches the keys for changes."""
 
-from __future__ import annotations
-
 import contextlib
 from collections import deque
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The panel next to the key tree with the value editor."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable
 

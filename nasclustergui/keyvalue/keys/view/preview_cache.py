@@ -1,7 +1,5 @@
 """Loads the value previews of the keys that are on screen."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The results of a key search, updated while it runs."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtCore import QPoint, QTimer, Signal, SignalInstance

@@ -1,7 +1,5 @@
 """The Keys tab: the live key tree and the panel for the selected key."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QModelIndex, QPoint, QSignalBlocker, Qt, QTimer
 from PySide6.QtWidgets import QStackedWidget, QWidget
 

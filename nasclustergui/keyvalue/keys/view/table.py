@@ -1,7 +1,5 @@
 """The table that displays the key tree. Only visible rows are processed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import cast
 

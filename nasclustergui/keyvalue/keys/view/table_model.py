@@ -1,7 +1,5 @@
 """The Qt model of the key tree. It is a flat table, because QTreeView queries every row of a level before painting."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterator
 
 from PySide6.QtCore import QAbstractTableModel, QModelIndex, QObject, QPersistentModelIndex, Qt

@@ -1,7 +1,5 @@
 """The loaded part of the key tree as a flat list of rows, updated from pages and watch events. Independent of Qt."""
 
-from __future__ import annotations
-
 import time
 from bisect import bisect_left
 from collections import deque

@@ -1,7 +1,5 @@
 """The parser of the `backup` commands."""
 
-from __future__ import annotations
-
 import argparse
 
 from nasclustergui.console.commands import CommandGroup, add_common_options, non_negative_int

@@ -1,7 +1,5 @@
 """The `backup` commands that act on an existing job."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

@@ -1,7 +1,5 @@
 """What the handlers of the `backup` commands share."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from contextlib import suppress
 from dataclasses import asdict, replace

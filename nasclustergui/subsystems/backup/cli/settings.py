@@ -1,7 +1,5 @@
 """The commands `backup create`, `edit` and `attach`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Sequence
 from dataclasses import replace

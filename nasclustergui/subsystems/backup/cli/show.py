@@ -1,7 +1,5 @@
 """The `backup` commands that change nothing in the cluster."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 from pathlib import Path

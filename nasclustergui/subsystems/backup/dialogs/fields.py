@@ -1,7 +1,5 @@
 """Editors for a job's sources, nodes and schedules."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 
 from PySide6.QtWidgets import QCheckBox, QLineEdit

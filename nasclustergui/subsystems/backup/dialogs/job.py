@@ -1,7 +1,5 @@
 """The dialogs that create or edit a backup job, and that attach a repository."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import asdict, replace
 

@@ -1,7 +1,5 @@
 """The dialog that lists a job's backups, and what a retention would do with them."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 
 from nasclustergui.core.i18n import _

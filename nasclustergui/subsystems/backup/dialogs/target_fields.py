@@ -1,7 +1,5 @@
 """The part of a job's form that says where the repository is, and who opens it how."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The tables of the backup jobs and of their runs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from pathlib import Path

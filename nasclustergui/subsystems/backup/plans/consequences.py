@@ -1,7 +1,5 @@
 """What a job's exclusions leave out, and what its drills cost."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

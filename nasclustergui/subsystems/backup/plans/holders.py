@@ -1,7 +1,5 @@
 """Where a backup of failover volumes runs, and when it moves them there."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import ServiceDown

@@ -1,7 +1,5 @@
 """Plans that create, edit, repair and delete backup jobs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import astuple, replace
 

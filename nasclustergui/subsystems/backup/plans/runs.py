@@ -1,7 +1,5 @@
 """Plans that start or cancel a run, and that unblock a repository."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

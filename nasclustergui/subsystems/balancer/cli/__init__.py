@@ -3,8 +3,6 @@
 A handler is named as "module:function". `runs_plan=True` marks a command that builds a plan and can change the cluster.
 """
 
-from __future__ import annotations
-
 import argparse
 from functools import partial
 

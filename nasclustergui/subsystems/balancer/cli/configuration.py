@@ -1,7 +1,5 @@
 """Handlers for `balancer config …`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Handlers for `balancer follow` and `balancer unfollow`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

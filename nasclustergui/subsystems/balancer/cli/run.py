@@ -1,7 +1,5 @@
 """Handlers for `balancer …`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable, Iterable
 from dataclasses import replace

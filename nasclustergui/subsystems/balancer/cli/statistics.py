@@ -1,7 +1,5 @@
 """Handlers for the lists of the balancer's frontends, queues and certificates."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

@@ -1,7 +1,5 @@
 """The dialog that creates a load balancer, optionally from a preset, or edits an existing one."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import Any

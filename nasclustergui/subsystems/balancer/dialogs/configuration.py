@@ -1,7 +1,5 @@
 """View and edit the whole HAProxy configuration."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtCore import QSize

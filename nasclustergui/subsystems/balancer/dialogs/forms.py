@@ -1,7 +1,5 @@
 """Small dialogs: set a server's weight, and resolve configuration drift."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QSpinBox, QWidget
 

@@ -1,7 +1,5 @@
 """The form field for a load balancer's servers, with one row per cluster node and optional rows for other hosts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from PySide6.QtWidgets import QCheckBox, QGridLayout, QLineEdit, QWidget

@@ -1,7 +1,5 @@
 """The dialog with live statistics of frontends, queues and certificates."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import IntEnum
 

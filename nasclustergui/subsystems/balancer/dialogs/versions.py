@@ -1,7 +1,5 @@
 """The dialog that lists previous configurations and shows what restoring one would change."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

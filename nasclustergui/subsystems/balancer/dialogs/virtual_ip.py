@@ -1,7 +1,5 @@
 """The dialog that creates or edits a virtual IP."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QSpinBox, QWidget
 

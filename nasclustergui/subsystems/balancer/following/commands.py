@@ -1,7 +1,5 @@
 """The files of a follower, and the commands that start and remove it."""
 
-from __future__ import annotations
-
 import json
 
 from nasclustergui.core.codec import to_json_data

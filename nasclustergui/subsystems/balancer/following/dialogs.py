@@ -1,7 +1,5 @@
 """The dialog that lets a load balancer follow a service."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QLineEdit, QWidget
 

@@ -1,7 +1,5 @@
 """Problems of load balancers that should follow a service, but do not."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """The settings and status of the followers on the HAProxy nodes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

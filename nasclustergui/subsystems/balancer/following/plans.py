@@ -1,7 +1,5 @@
 """Plans that let a load balancer follow a service, or stop following it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

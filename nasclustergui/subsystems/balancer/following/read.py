@@ -1,7 +1,5 @@
 """Parses the followers' reports, and reads what a node lacks for a follower."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Derives the options of the servers that a follower adds from those in the configuration file."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

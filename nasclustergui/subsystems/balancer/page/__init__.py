@@ -1,7 +1,5 @@
 """The Load balancer page."""
 
-from __future__ import annotations
-
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.balancer.page.page import BalancerPage
 from nasclustergui.subsystems.balancer.subsystem import BALANCER

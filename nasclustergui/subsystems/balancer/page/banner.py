@@ -2,8 +2,6 @@
 confirmation.
 """
 
-from __future__ import annotations
-
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_duration

@@ -1,7 +1,5 @@
 """The detail page of a load balancer: its summary, its servers and its part of the configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import NasError

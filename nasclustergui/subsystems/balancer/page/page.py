@@ -1,7 +1,5 @@
 """The Load balancer page: a banner, the virtual IPs, the tree of load balancers and servers, and charts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The rows of the tree of load balancers and their servers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Sequence
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The traffic history of load balancers and servers, and its charts."""
 
-from __future__ import annotations
-
 import math
 
 from PySide6.QtWidgets import QWidget

@@ -1,7 +1,5 @@
 """The tree of load balancers and servers, with its actions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """A card for each virtual IP, with its master and backup nodes and its actions."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtCore import Qt

@@ -1,7 +1,5 @@
 """Restore CephFS and the S3 gateways, once the placement groups are active. No I/O."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Compare the machines' disks with the OSDs in a backup. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """What the monitors knew at the time of a backup. No I/O."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Ceph's “recovery using OSDs”: the maps come from the disks, and the keys and settings from the backup."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

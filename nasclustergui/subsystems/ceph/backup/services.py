@@ -1,7 +1,5 @@
 """What a cluster backup saves of Ceph."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import closing

@@ -1,7 +1,5 @@
 """The CephFS tabs of the Ceph page, and their actions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

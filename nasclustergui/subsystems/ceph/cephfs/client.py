@@ -1,7 +1,5 @@
 """Run `cephfs_client.py`, which mounts a file system on a node for one operation."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Plans for client keys, sessions and the blocklist."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

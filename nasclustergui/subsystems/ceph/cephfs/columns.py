@@ -1,7 +1,5 @@
 """The columns of the CephFS tables, for both the window and the command line."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from operator import attrgetter

@@ -5,8 +5,6 @@ or other tools have added can lack that tag. The admin key is not affected, so o
 A key that names a pool or a namespace is refused where a directory's layout has another.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 from itertools import product

@@ -1,7 +1,5 @@
 """The forms for file systems, metadata servers, directories and keys."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from datetime import datetime

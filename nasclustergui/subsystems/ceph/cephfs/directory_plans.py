@@ -1,7 +1,5 @@
 """Plans for directories, their quotas and their snapshots."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The file systems as endpoints, with their probes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

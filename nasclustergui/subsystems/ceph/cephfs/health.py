@@ -1,7 +1,5 @@
 """The problems of file systems that Ceph's health checks leave out, report late or rate as warnings."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency

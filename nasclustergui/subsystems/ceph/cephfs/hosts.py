@@ -1,7 +1,5 @@
 """Read what a node has for a metadata server."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from nasclustergui.core.job import Job

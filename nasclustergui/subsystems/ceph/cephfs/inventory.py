@@ -1,7 +1,5 @@
 """List the file systems' directories, sessions and keys in the background."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from functools import partial

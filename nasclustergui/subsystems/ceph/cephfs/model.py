@@ -1,7 +1,5 @@
 """What the metadata servers know beyond the file system map. Sizes are in bytes, and times are Unix times."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property

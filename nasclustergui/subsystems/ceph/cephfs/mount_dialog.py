@@ -1,7 +1,5 @@
 """The dialog that shows how to mount a file system with a key."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import Qt
 from PySide6.QtGui import QGuiApplication
 

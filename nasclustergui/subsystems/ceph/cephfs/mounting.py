@@ -1,7 +1,5 @@
 """The files and commands with which a client mounts a file system."""
 
-from __future__ import annotations
-
 import shlex
 from dataclasses import dataclass
 

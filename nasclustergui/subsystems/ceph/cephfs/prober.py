@@ -1,7 +1,5 @@
 """Probe file systems by mounting them."""
 
-from __future__ import annotations
-
 import time
 
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """Read a file system's directories and sessions, and the clients' keys."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Create and remove the directory and the ordinary key with which round trips write to each file system."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

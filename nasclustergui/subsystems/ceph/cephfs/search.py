@@ -1,7 +1,5 @@
 """What the search finds of CephFS."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

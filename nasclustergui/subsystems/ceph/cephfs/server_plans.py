@@ -1,7 +1,5 @@
 """Plans that add and remove metadata servers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

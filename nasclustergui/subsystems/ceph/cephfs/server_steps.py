@@ -1,7 +1,5 @@
 """The steps that put a metadata server on a node."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import command_succeeds

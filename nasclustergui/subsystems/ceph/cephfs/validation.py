@@ -1,7 +1,5 @@
 """Check what users enter, and look up the objects that they name. A location is written as FILESYSTEM:/PATH."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable

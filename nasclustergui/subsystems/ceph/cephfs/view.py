@@ -1,7 +1,5 @@
 """The CephFS tabs of the Ceph page."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import PurePosixPath
 

@@ -1,7 +1,5 @@
 """The arguments of the `ceph` commands that make changes."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.console.commands import (

@@ -1,7 +1,5 @@
 """The handlers of the `ceph` commands that make changes."""
 
-from __future__ import annotations
-
 import re
 from argparse import Namespace
 from collections.abc import Callable

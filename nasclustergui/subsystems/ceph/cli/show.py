@@ -1,7 +1,5 @@
 """Handlers of the `ceph` commands that only read."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

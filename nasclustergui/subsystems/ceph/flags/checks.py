@@ -1,7 +1,5 @@
 """The postconditions of plans for flags and health mutes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Annotated

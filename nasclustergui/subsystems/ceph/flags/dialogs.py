@@ -1,7 +1,5 @@
 """The dialogs for cluster flags and for muting a health check."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QCheckBox, QGridLayout
 
 from nasclustergui.core import units

@@ -1,7 +1,5 @@
 """The cluster flags that can be set."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from nasclustergui.core.i18n import N_

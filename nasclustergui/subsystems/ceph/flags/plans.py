@@ -1,7 +1,5 @@
 """Plans that set cluster flags and mute health checks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound

@@ -1,7 +1,5 @@
 """The tab of the object gateways, and its actions."""
 
-from __future__ import annotations
-
 from nasclustergui.core.actions import RowAction
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.ceph.features import FeatureTab

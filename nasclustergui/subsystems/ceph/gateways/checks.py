@@ -1,7 +1,5 @@
 """Verify the record of the S3 setup, and that its gateways answer."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.check import Check

@@ -1,7 +1,5 @@
 """The parser of `ceph s3 setup` and `ceph s3 gateway`."""
 
-from __future__ import annotations
-
 import argparse
 
 from nasclustergui.console.commands import CommandGroup, whole_number

@@ -1,7 +1,5 @@
 """The gateways and their endpoint, for both the window and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.ip_addresses import join_host_port
 from nasclustergui.core.units import format_date

@@ -1,7 +1,5 @@
 """Match the gateways in Ceph's service map, the nodes' units and the record of the S3 setup. No I/O."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Create the pool for S3's objects with a quota, where the gateways' own could fill up under failover volumes."""
 
-from __future__ import annotations
-
 from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.ceph.model import CephState

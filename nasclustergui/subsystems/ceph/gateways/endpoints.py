@@ -1,7 +1,5 @@
 """The S3 endpoint and the object gateways, with their probes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

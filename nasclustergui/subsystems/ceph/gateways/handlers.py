@@ -1,7 +1,5 @@
 """The handlers of `ceph s3 gateway list` and `restart`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

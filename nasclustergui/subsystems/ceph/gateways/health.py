@@ -1,7 +1,5 @@
 """The problems of the S3 endpoint: missing gateways and an expiring certificate."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.clock import wall_time

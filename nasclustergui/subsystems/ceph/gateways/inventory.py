@@ -1,7 +1,5 @@
 """Read the record of the S3 setup in the background."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

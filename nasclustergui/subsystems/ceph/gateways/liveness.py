@@ -1,7 +1,5 @@
 """Ask the gateways whether they answer. Ceph keeps listing one that hangs."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import FailureEffect
 from nasclustergui.core.ip_addresses import is_loopback

@@ -1,7 +1,5 @@
 """The S3 endpoint and its gateways, as the S3 setup records them in Ceph."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

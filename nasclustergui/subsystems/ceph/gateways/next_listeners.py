@@ -1,7 +1,5 @@
 """Check that a gateway would come back where its clients expect it. It reads rgw_frontends only when it starts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Read the gateways' options from Ceph's configuration database. A node's ceph.conf can override them."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable
 

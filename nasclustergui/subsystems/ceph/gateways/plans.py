@@ -1,7 +1,5 @@
 """Restart a gateway. The plans that also change the load balancer are in `cluster.s3_setup`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.daemon_stop import DaemonStop

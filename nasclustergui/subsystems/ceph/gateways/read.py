@@ -1,7 +1,5 @@
 """Read what the plans for the gateways depend on."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """The entries of the S3 setup in Ceph's config-key store."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import asdict, replace

@@ -1,7 +1,5 @@
 """The steps that create, restart and remove the gateways of the S3 setup, and that store their settings in Ceph."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

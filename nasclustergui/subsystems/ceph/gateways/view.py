@@ -1,7 +1,5 @@
 """The tab of the object gateways: the S3 endpoint and its certificate, above the gateways."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QVBoxLayout
 
 from nasclustergui.core.errors import NasError

@@ -1,7 +1,5 @@
 """The preconditions and postconditions of plans for images, snapshots and mappings."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

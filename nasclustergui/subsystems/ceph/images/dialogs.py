@@ -1,7 +1,5 @@
 """The dialogs for RBD images, their snapshots and their mappings."""
 
-from __future__ import annotations
-
 import time
 
 from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit

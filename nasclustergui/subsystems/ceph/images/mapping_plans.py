@@ -3,8 +3,6 @@
 They use the node's own `rbd`, not the profile's command, because an `rbd` in a container or a snap cannot map images.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Plans that create, resize, delete and restore RBD images. A `spec` is "POOL/IMAGE"."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Plans for snapshots ("POOL/IMAGE@SNAPSHOT") and their clones."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core import units

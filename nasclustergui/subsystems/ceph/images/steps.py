@@ -1,7 +1,5 @@
 """The parts that the plans for images and snapshots share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from nasclustergui.core import units

@@ -1,7 +1,5 @@
 """Look up images and snapshots, and refuse operations on those that are in use. All functions raise InvalidInput."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.errors import InvalidInput, NotFound

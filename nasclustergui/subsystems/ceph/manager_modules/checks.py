@@ -1,7 +1,5 @@
 """Verify that a restarted manager has loaded its modules."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.check import Check

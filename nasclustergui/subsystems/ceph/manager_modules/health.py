@@ -1,7 +1,5 @@
 """The warning about managers that cannot load any module."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

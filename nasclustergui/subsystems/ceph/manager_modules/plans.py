@@ -1,7 +1,5 @@
 """The plan that repairs the managers of an existing cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.daemon_stop import DaemonStop

@@ -1,7 +1,5 @@
 """The step that precedes the start of every manager."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Verify that the manager's Prometheus module has started."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.check import Check

@@ -1,7 +1,5 @@
 """The plan that switches on the manager's Prometheus module."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The preconditions and postconditions of OSD plans."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

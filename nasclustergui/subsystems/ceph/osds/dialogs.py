@@ -1,7 +1,5 @@
 """The dialogs for adding, reweighting and restarting OSDs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 

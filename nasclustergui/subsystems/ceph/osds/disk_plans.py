@@ -1,7 +1,5 @@
 """Plans that create OSDs on blank disks and remove them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

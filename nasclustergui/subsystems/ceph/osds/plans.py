@@ -1,7 +1,5 @@
 """Plans that mark OSDs out and in, and reweight, restart and scrub them. A `name` is "3" or "osd.3"."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

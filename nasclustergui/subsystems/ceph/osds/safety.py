@@ -1,7 +1,5 @@
 """Decide whether an OSD can be stopped or emptied."""
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.errors import InvalidInput, NotFound

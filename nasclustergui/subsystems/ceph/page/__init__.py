@@ -1,7 +1,5 @@
 """The Ceph page. It is imported only for a cluster that has Ceph."""
 
-from __future__ import annotations
-
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.ceph.s3.flow import NewKeyFlow
 from nasclustergui.subsystems.ceph.subsystem import CEPH

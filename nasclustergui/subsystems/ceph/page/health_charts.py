@@ -1,7 +1,5 @@
 """The charts of the Health tab. They show the same series as the Metrics page."""
 
-from __future__ import annotations
-
 from functools import partial
 from math import nan
 

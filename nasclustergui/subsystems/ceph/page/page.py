@@ -1,7 +1,5 @@
 """The Ceph page: health, OSDs, pools, images and daemons."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from pkgutil import resolve_name

@@ -1,7 +1,5 @@
 """The rows of the Ceph page's tables. Those of OSDs and images are reused while they are unchanged."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import _

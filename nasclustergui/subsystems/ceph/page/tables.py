@@ -1,7 +1,5 @@
 """The tabs of the Ceph page."""
 
-from __future__ import annotations
-
 from PySide6.QtGui import QResizeEvent
 from PySide6.QtWidgets import QBoxLayout, QWidget
 

@@ -1,7 +1,5 @@
 """The preconditions and postconditions of pool plans."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import partial

@@ -1,7 +1,5 @@
 """Explain where a pool's data is placed, for the details of the Pools tab and `ceph pool show`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.core.i18n import _, join_sentences, summarize_names

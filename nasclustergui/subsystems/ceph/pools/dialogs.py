@@ -1,7 +1,5 @@
 """The dialogs for creating and changing a pool."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

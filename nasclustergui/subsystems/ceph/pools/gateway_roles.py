@@ -1,7 +1,5 @@
 """What the object gateway keeps in each of its pools, judged by the naming convention ZONE.rgw.PURPOSE."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from enum import StrEnum, auto

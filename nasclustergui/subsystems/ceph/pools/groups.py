@@ -1,7 +1,5 @@
 """The pools that together store one service: the object store, or a CephFS file system."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The settings with which a pool is created or changed."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

@@ -1,7 +1,5 @@
 """Plans that create, change and delete pools."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import NamedTuple

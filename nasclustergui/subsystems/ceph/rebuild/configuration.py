@@ -1,7 +1,5 @@
 """The machine's ceph.conf and admin keyring, and a replaced monitor in the other nodes' ceph.conf."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The facts from which a node's Ceph daemons are restored."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The steps that restore a node's Ceph daemons, and start the OSDs on its disks. No disk is formatted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

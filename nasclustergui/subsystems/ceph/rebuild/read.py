@@ -1,7 +1,5 @@
 """Read which daemons the node had, and which OSDs are on the machine's disks."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The steps that restore a node's metadata servers and its gateway of the S3 setup. Neither keeps data on the node."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

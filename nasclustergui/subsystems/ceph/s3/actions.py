@@ -1,7 +1,5 @@
 """The tabs for buckets and S3 users, and their actions."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.actions import RowAction, dialogs_in

@@ -1,7 +1,5 @@
 """Plans that create, change and delete buckets."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The preconditions and postconditions of the plans for users, keys and buckets."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

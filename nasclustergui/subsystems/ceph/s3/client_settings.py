@@ -1,7 +1,5 @@
 """The settings with which the AWS CLI, rclone and restic reach the object store."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Callable

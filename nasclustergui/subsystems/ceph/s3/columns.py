@@ -1,7 +1,5 @@
 """The columns and facts of users and buckets, for both the window and the command line."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.i18n import _, pgettext, summarize_names

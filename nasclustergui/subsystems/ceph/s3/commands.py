@@ -1,7 +1,5 @@
 """Build the commands that read and change users and buckets. Secret keys are in no argument and no kept output."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import replace

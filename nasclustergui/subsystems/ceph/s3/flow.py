@@ -1,7 +1,5 @@
 """Show the secret of a new S3 key when its plan has ended, on whichever page the user is."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtWidgets import QWidget

@@ -1,7 +1,5 @@
 """The problems of the object store that Ceph's health does not report."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Action, Problem, Severity

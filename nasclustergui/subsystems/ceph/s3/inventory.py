@@ -1,7 +1,5 @@
 """List the users and buckets in the background."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.job import Job

@@ -3,8 +3,6 @@
 The monitors can have other settings than those that a client reads, so the result is a warning, never a refusal.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

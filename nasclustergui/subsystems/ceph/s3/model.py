@@ -1,7 +1,5 @@
 """The users and buckets of the object store. No secret key is ever part of them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Fetch the secret of a key that a plan has just created."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """Find erasure-coded pools in which the gateways need omap data, which only replicated pools can store."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Parse the listing of `list_object_store.py` and the output of `radosgw-admin bucket stats`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

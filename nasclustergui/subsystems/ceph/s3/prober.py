@@ -1,7 +1,5 @@
 """The round trip of an object gateway: an ordinary user uploads, lists, downloads and deletes objects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Judge from a bucket's ACL and policy whether anyone can use it without being named, and who is named."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Read the users and buckets on an admin node."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 

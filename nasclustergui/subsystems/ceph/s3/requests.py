@@ -1,7 +1,5 @@
 """Build the steps that change a bucket through the S3 API, and the XML that they send."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Create and remove the ordinary user and the bucket with which round trips upload."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Find the addresses at which the zone's gateways take requests."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.ip_addresses import is_loopback, join_host_port

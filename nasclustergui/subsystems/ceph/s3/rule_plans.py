@@ -1,7 +1,5 @@
 """Plans that set and delete the expiry rules of a bucket. Its other lifecycle rules are kept."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound

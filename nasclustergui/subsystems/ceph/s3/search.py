@@ -1,7 +1,5 @@
 """The buckets and S3 users that the search finds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The settings of users, buckets and rules as the texts that postconditions compare."""
 
-from __future__ import annotations
-
 from nasclustergui.subsystems.ceph.s3.model import Bucket, ExpiryRule, Quota, Retention, S3User
 
 

@@ -1,7 +1,5 @@
 """The steps that the plans for users and for buckets share."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple

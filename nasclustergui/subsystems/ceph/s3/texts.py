@@ -1,7 +1,5 @@
 """Describe quotas, retention, expiry rules and public access."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_size

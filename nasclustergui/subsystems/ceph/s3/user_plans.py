@@ -1,7 +1,5 @@
 """Plans that create, change, suspend and delete S3 users, and create, rotate and revoke their keys."""
 
-from __future__ import annotations
-
 import secrets
 import string
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Check what users enter for the object store, and look up the users, keys and buckets that they name."""
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.errors import InvalidInput, NotFound

@@ -1,7 +1,5 @@
 """The tabs for buckets and S3 users."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """The handlers of the `ceph access` commands."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

@@ -1,7 +1,5 @@
 """The dialog that names the clients that may connect to Ceph."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QLineEdit
 
 from nasclustergui.core.errors import InvalidInput, NasError

@@ -1,7 +1,5 @@
 """The warnings about nodes that lack a safeguard."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The safeguards that a node has."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.machines.lvm_filter import LvmFilterState

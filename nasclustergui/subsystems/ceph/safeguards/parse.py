@@ -1,7 +1,5 @@
 """The script that reports a node's safeguards, and its parser."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """The plan that closes Ceph's ports, and changes for whom they are open."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from ipaddress import ip_network

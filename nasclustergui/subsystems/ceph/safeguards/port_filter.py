@@ -1,7 +1,5 @@
 """Work out the port filter that a cluster should have. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from ipaddress import ip_network

@@ -1,7 +1,5 @@
 """Read who uses Ceph's ports, before they are closed to anybody."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from typing import Any

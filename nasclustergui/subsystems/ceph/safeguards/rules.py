@@ -1,7 +1,5 @@
 """Write and parse the nftables table that guards Ceph's ports. It only drops, so it works beside any firewall."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from ipaddress import ip_address, ip_network

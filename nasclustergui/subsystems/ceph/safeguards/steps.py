@@ -1,7 +1,5 @@
 """The steps that give a node its port filter and its key for crash reports. All are safe to repeat."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from nasclustergui.core.command import Command

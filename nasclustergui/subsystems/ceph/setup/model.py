@@ -1,7 +1,5 @@
 """The facts from which a new Ceph cluster is planned."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from nasclustergui.subsystems.ceph.safeguards.model import NodeSafeguards

@@ -1,7 +1,5 @@
 """Read what the nodes already have of Ceph."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial

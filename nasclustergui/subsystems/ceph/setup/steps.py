@@ -1,7 +1,5 @@
 """The steps of Ceph's manual deployment. Those that an earlier run finished are left out."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

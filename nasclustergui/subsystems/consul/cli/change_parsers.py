@@ -1,7 +1,5 @@
 """The parsers of the `consul` commands that change services, members, sessions and servers."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.console.commands import CommandGroup

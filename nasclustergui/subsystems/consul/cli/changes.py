@@ -1,7 +1,5 @@
 """Handlers of the `consul` commands that change services, members, sessions and servers."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

@@ -1,7 +1,5 @@
 """The parsers of `consul txn`, `consul lock` and `consul cluster-lock`."""
 
-from __future__ import annotations
-
 from nasclustergui.console.commands import CommandGroup
 from nasclustergui.core.i18n import _
 from nasclustergui.keyvalue.cluster_lock.parser import add_cluster_lock_commands

@@ -1,7 +1,5 @@
 """The parser of `consul kv`."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser
 from collections.abc import Mapping
 

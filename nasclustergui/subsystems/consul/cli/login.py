@@ -1,7 +1,5 @@
 """The `consul login` command."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Options that several `consul` commands share."""
 
-from __future__ import annotations
-
 import argparse
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Handlers of the `consul` commands that only read."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """The handler of `consul request`, with which an exported script runs a step. The script asks for confirmation."""
 
-from __future__ import annotations
-
 import json
 from argparse import Namespace
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Handlers for `consul txn`, `lock`, `elect`, `observe` and `unlock`."""
 
-from __future__ import annotations
-
 import sys
 from argparse import Namespace
 

@@ -1,7 +1,5 @@
 """The dialogs for locks and elections on the Sessions tab."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.core.i18n import N_

@@ -1,7 +1,5 @@
 """Runs transactions and acquires named locks and leaderships."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 from nasclustergui.core.command import Command, Result

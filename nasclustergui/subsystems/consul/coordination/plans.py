@@ -1,7 +1,5 @@
 """Plans for a transaction from standard input and for named locks and elections."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.command import Command

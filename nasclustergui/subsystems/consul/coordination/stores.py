@@ -1,7 +1,5 @@
 """The key-value stores of an open cluster's Consul, and the locks that it holds in them."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable

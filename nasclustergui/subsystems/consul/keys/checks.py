@@ -1,7 +1,5 @@
 """Checks of the keys that a step has written or deleted."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Handlers for `consul kv`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Runs the steps that back up and delete a prefix."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind

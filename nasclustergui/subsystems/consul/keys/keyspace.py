@@ -1,7 +1,5 @@
 """A datacenter's keys, as the key browser, import and export read them."""
 
-from __future__ import annotations
-
 import threading
 from bisect import bisect_left
 from dataclasses import replace

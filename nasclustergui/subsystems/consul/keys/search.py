@@ -1,7 +1,5 @@
 """The titles of the key tabs, and what the search (Ctrl+K) finds of Consul's keys."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.clock import is_playback

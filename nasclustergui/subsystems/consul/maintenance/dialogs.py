@@ -1,7 +1,5 @@
 """The dialog that starts maintenance mode."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from PySide6.QtCore import QSize

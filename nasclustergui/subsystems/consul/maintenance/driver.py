@@ -1,7 +1,5 @@
 """Lists the health checks that fail after a maintenance."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.consul.commands import LIST_FAILING_CHECKS_ARGV

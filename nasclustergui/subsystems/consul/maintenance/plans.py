@@ -1,7 +1,5 @@
 """Plans for maintenance mode, in which Consul offers a node's services or one instance to no client."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The plan that removes a dead agent from the gossip pool, the catalog and the Raft configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import InvalidInput

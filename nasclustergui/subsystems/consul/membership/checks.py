@@ -1,7 +1,5 @@
 """Checks of the ACL policy and token of a node's login."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.check import Check

@@ -1,7 +1,5 @@
 """Runs the ACL steps of a node's login, and waits for its registration."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, Result, Secret
 from nasclustergui.core.errors import ConsulError
 from nasclustergui.core.i18n import _

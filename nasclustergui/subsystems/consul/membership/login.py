@@ -3,8 +3,6 @@
 ACL steps are shown as `consul acl` commands, but are sent to the HTTP API, so no process has the token as an argument.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """What Consul knows about a node that joins, leaves or gets a heartbeat."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.profile import ConsulProfile

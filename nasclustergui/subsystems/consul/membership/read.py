@@ -1,7 +1,5 @@
 """Reads a node's agent, ACL policy and tokens."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from dataclasses import replace

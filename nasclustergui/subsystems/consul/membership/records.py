@@ -1,7 +1,5 @@
 """Read the nodes' heartbeats, drains and pending maintenance from Consul."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.job import Job

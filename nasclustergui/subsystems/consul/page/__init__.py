@@ -1,7 +1,5 @@
 """The Consul page. Every window imports this module, so the page itself is imported only where it is used."""
 
-from __future__ import annotations
-
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.consul.subsystem import CONSUL
 from nasclustergui.ui.jobs.background_reader import BackgroundReader

@@ -1,7 +1,5 @@
 """The details pane with the checks of the selected service, instance or node."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The tabs Keys, Changes and Import/export of the Consul page."""
 
-from __future__ import annotations
-
 from functools import cache, partial
 from typing import cast
 

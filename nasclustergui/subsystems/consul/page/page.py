@@ -1,7 +1,5 @@
 """The Consul page: the services, nodes, servers and sessions of the selected datacenter."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

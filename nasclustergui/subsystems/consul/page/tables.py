@@ -1,7 +1,5 @@
 """The tabs of the Consul page that list services, nodes, servers and sessions."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any

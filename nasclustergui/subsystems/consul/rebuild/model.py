@@ -1,7 +1,5 @@
 """The facts from which a lost agent is restored."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Mapping
 from dataclasses import dataclass, field

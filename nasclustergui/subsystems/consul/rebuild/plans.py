@@ -1,7 +1,5 @@
 """The steps that make a machine a new agent in the place of a lost one."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

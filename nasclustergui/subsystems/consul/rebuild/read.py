@@ -1,7 +1,5 @@
 """Find out which agent the node had, and read a surviving one as the template."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The guide through a recovery from lost quorum. It needs no state, so that it works while Consul cannot be read."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

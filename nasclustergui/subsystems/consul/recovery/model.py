@@ -1,7 +1,5 @@
 """What the nodes themselves tell about Consul's servers. None of it needs a leader or a token."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

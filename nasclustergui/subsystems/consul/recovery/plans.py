@@ -1,7 +1,5 @@
 """Plans that bring back a leader: start the stopped servers or, as the last resort, rebuild Raft with peers.json."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Survey the nodes for Consul's servers."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial

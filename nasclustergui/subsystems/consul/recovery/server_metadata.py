@@ -3,8 +3,6 @@
 This follows `checkServerLastSeen` in Consul's agent/agent.go (commit 0102b594), and has not run against such a release.
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

@@ -1,7 +1,5 @@
 """The dialog that registers a service with Consul's agents."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.core.i18n import _

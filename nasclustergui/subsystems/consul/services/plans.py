@@ -1,7 +1,5 @@
 """Plans that register and deregister services. An instance belongs to its node's agent, not to the catalog."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

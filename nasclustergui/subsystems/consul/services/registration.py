@@ -1,7 +1,5 @@
 """A service definition in Consul's terms, and summaries with which it is compared to a registered instance."""
 
-from __future__ import annotations
-
 import json
 
 from nasclustergui.core.services import CheckDefinition, CheckProtocol, ServiceDefinition

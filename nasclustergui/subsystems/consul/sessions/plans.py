@@ -1,7 +1,5 @@
 """The plan that destroys a session, and thereby frees its locks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import InvalidInput

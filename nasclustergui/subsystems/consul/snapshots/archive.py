@@ -1,7 +1,5 @@
 """Verify a snapshot on this workstation. It is a gzipped tar archive of meta.json, state.bin and SHA256SUMS."""
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import json

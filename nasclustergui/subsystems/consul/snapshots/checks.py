@@ -1,7 +1,5 @@
 """Checks that a snapshot was saved or restored."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from http import HTTPStatus
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Handlers of `consul snapshot`."""
 
-from __future__ import annotations
-
 import os
 from argparse import Namespace
 from dataclasses import asdict

@@ -1,7 +1,5 @@
 """The dialogs that save and restore a snapshot."""
 
-from __future__ import annotations
-
 import os
 from functools import partial
 from pathlib import Path

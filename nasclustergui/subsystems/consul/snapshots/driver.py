@@ -1,7 +1,5 @@
 """Stream snapshots between Consul and files on this workstation."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 from typing import BinaryIO

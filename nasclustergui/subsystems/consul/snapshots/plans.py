@@ -1,7 +1,5 @@
 """Plans that save a datacenter's state to this workstation, and restore it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import PurePath
 

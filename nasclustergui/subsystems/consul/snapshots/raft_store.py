@@ -3,8 +3,6 @@
 Servers that start from it need neither a bootstrap nor an ACL token, and never serve an empty store.
 """
 
-from __future__ import annotations
-
 import json
 import tarfile
 import zlib

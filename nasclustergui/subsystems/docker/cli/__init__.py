@@ -1,7 +1,5 @@
 """The parser for `docker …`, modelled on Docker's own commands. It is built on every command-line run."""
 
-from __future__ import annotations
-
 import argparse
 
 from nasclustergui.console.commands import CommandGroup, add_common_options, non_negative_int

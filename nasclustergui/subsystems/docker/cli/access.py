@@ -1,7 +1,5 @@
 """Handlers for `docker registry login`, `docker swarm unlock` and `docker container shell`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from getpass import getpass
 

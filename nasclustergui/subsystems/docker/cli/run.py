@@ -1,7 +1,5 @@
 """Handlers for `docker …`."""
 
-from __future__ import annotations
-
 import json
 from argparse import Namespace
 from collections.abc import Callable, Sequence

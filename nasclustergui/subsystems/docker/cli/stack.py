@@ -1,7 +1,5 @@
 """Handlers for `docker stack …`."""
 
-from __future__ import annotations
-
 import os
 from argparse import Namespace
 from collections.abc import Mapping, Sequence

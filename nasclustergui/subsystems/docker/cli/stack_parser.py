@@ -1,7 +1,5 @@
 """The parser for `docker stack …`. The handlers are in `stack`, which is imported only when one of them runs."""
 
-from __future__ import annotations
-
 from nasclustergui.console.commands import CommandGroup
 from nasclustergui.core.i18n import _
 

@@ -1,7 +1,5 @@
 """Compare a Compose file with the running stack. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The postconditions of stack plans."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 An entry is the definition of one such object in the file. That of a secret or config has its content under "data".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from enum import Enum, auto
 from hashlib import scrypt

@@ -2,8 +2,6 @@
 env_file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from contextlib import suppress

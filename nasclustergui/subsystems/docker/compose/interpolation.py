@@ -1,7 +1,5 @@
 """Variable interpolation as Docker Compose does it. `docker stack` supports only part of this syntax."""
 
-from __future__ import annotations
-
 import re
 from typing import Protocol
 

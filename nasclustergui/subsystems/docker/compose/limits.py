@@ -1,7 +1,5 @@
 """Size limits for the input of one stack. Input that exceeds them is rejected, never truncated."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
 from nasclustergui.core.yaml_lines import LineMessage, yaml_error

@@ -4,8 +4,6 @@ Both must be in the long form that `schema` produces. Two quirks of Docker's mer
 two health check commands, and it drops ports that share a number or have no published port.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Pure functions that plan deploying, rolling back and removing stacks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ A `YamlPath` is a sequence of YAML keys, such as ("services", "web", "image").
 The long form is the file with all of Compose's short syntax expanded.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence

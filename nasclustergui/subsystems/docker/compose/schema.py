@@ -3,8 +3,6 @@
 The long form is the file with all of Compose's short syntax expanded. A `YamlPath` is a sequence of YAML keys.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import re

@@ -1,7 +1,5 @@
 """The Compose file that is sent to Docker: self-contained JSON without file references or variables."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Collection, Mapping

@@ -1,7 +1,5 @@
 """Locate a stack's Compose files, and remember on this workstation what it was last deployed from."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """The variables available to a stack's Compose files, with a record of those that were used."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.subsystems.docker.compose.env_files import Assignment

@@ -1,7 +1,5 @@
 """The parts of the Compose format that only newer versions of `docker stack deploy` support."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple

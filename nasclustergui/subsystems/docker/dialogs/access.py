@@ -1,7 +1,5 @@
 """Dialogs that ask for a password or key: registry login and unlocking managers."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QLineEdit
 

@@ -1,7 +1,5 @@
 """Small dialogs for swarm membership, node labels, scaling, and networks, secrets and configs."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QSpinBox
 

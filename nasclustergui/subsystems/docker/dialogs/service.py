@@ -1,7 +1,5 @@
 """The service form, with the common settings on the first tab."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from itertools import groupby

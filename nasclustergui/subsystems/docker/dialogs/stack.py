@@ -1,7 +1,5 @@
 """The dialog that deploys a stack, with a live preview of the changes and of differences from `docker compose`."""
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import replace

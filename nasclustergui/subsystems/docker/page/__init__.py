@@ -1,7 +1,5 @@
 """The Docker Swarm page: services, nodes, containers, networks and data, and embedded pages."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """What the detail pages of Docker's rows show besides their cells. A service has a page of its own."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import node_path, node_paths, swarm_service_path
 from nasclustergui.core.units import format_decimal, format_size

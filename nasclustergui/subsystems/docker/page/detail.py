@@ -1,7 +1,5 @@
 """The detail page of a service: its summary and tasks, its logs, its configuration, and tabs of other subsystems."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import count
 

@@ -1,7 +1,5 @@
 """The rows of the page's tables: services with their tasks, nodes, containers, and networks and data."""
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """The summary of a service, and the details of the selected row of the Services tab."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from PySide6.QtCore import QSize

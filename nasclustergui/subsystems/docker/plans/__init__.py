@@ -1,7 +1,5 @@
 """Helpers shared by the pure functions that plan Docker changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from nasclustergui.core.command import Command

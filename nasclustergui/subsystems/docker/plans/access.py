@@ -1,7 +1,5 @@
 """Plans that need a password or key: registry login and the swarm's autolock."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from dataclasses import replace

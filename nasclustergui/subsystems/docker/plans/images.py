@@ -1,7 +1,5 @@
 """Plans that pull images."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """Plans for standalone containers, networks, secrets, configs and volumes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

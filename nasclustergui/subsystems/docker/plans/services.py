@@ -1,7 +1,5 @@
 """Plans that create, change and remove services."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Plans that change swarm membership and node roles."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What must be observed on a node after a step. Only that node is asked, as a peer may be down."""
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from dataclasses import asdict, dataclass
 from typing import ClassVar

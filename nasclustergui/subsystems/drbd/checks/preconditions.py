@@ -1,7 +1,5 @@
 """What must hold just before a step."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """The arguments of the commands that change a resource."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser, ArgumentTypeError
 
 from nasclustergui.console.commands import CommandGroup, non_negative_int

@@ -1,7 +1,5 @@
 """The commands that show resources."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Iterable, Mapping
 

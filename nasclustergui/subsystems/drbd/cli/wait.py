@@ -1,7 +1,5 @@
 """The command that waits for a resync or verification. It changes nothing and takes no cluster lock."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

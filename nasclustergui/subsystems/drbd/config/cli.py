@@ -1,7 +1,5 @@
 """`drbd check`: read a configuration file on this workstation."""
 
-from __future__ import annotations
-
 import glob
 import os
 from argparse import Namespace

@@ -1,7 +1,5 @@
 """Find the settings that drbdadm requires to be unique."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import ip_address
 

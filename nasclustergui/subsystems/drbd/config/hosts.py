@@ -1,7 +1,5 @@
 """Work out the hosts of a resource section, with their addresses and volumes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import ip_address

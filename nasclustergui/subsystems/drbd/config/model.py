@@ -1,7 +1,5 @@
 """Resources as the configuration files define them. Nothing here contains a shared secret."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

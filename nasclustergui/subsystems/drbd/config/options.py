@@ -1,7 +1,5 @@
 """Collect the options of a section under the names that DRBD 8.4 and 9 use."""
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.i18n import _

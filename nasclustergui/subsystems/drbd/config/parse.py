@@ -1,7 +1,5 @@
 """Read a configuration file and those that it includes. An error skips only the resource or file that has it."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Parse the options with which DRBD 9 runs. They differ from the files until `drbdadm adjust` has been run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 

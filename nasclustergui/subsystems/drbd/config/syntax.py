@@ -1,7 +1,5 @@
 """Split a configuration file into statements. Error messages never quote the file, which may contain a secret."""
 
-from __future__ import annotations
-
 import codecs
 import re
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 Each acts on one node, or on all nodes if `node` is empty, and raises InvalidInput.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

@@ -1,7 +1,5 @@
 """The dialogs that resize a resource and replace a disk."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QCheckBox, QComboBox
 
 from nasclustergui.core.errors import InvalidInput

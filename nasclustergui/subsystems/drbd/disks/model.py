@@ -1,7 +1,5 @@
 """What some plans must know about backing disks, beyond the state. Sizes are in bytes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.subsystems.drbd.model import DrbdState, Replica, Resource

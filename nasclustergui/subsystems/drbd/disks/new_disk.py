@@ -1,7 +1,5 @@
 """Turn a disk into a backing disk, for a new resource or in place of a failed one."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """The plans that grow a resource, and attach or replace a backing disk. They raise InvalidInput."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Inspect the backing disks of a resource."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING
 

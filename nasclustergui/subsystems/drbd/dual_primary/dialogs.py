@@ -1,7 +1,5 @@
 """The dialogs that enable and disable dual-primary mode."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.drbd.dialogs import DrbdDialogContext, ResourceDialog

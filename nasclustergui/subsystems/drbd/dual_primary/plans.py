@@ -1,7 +1,5 @@
 """The plans that enable and disable dual-primary mode. They raise InvalidInput."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The problems and the status of DRBD resources."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, sort_by_severity

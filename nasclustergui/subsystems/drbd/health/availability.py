@@ -1,7 +1,5 @@
 """Findings about missing nodes, and about whether a resource can serve its data."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """Explain why two running nodes are not connected. DRBD reports StandAlone for very different causes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations
 

@@ -1,7 +1,5 @@
 """Findings about the file systems that are mounted from a resource."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

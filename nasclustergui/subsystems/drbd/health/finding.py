@@ -1,7 +1,5 @@
 """A problem of a resource, together with the status that it gives the resource."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

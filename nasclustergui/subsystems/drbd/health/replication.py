@@ -1,7 +1,5 @@
 """Findings about disks, resyncs and online verification."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

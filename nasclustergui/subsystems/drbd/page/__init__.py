@@ -1,7 +1,5 @@
 """The DRBD page. Its modules are imported only for a cluster that has DRBD."""
 
-from __future__ import annotations
-
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.ui.jobs.background_reader import BackgroundReader

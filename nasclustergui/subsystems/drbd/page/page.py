@@ -1,7 +1,5 @@
 """The DRBD page: the most important problem, the resources, and the details of the selected row."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from PySide6.QtWidgets import QWidget

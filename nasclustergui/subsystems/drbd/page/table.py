@@ -1,7 +1,5 @@
 """The table of resources, with their nodes and volumes below them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import N_, _

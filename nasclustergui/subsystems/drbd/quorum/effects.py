@@ -1,7 +1,5 @@
 """Quorum in the failure simulation and the reboot check."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

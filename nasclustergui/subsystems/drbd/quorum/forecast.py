@@ -1,7 +1,5 @@
 """Predict which nodes keep quorum and access to the data when nodes, connections or disks are lost."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 

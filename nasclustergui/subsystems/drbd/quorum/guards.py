@@ -1,7 +1,5 @@
 """Keep plans from taking quorum away from a primary."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import join_sentences

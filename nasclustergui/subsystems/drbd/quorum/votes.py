@@ -1,7 +1,5 @@
 """The rule by which a node decides on quorum. It agrees with `calc_quorum` in drbd/drbd_state.c of DRBD 9.3.3."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import Enum, auto
 

@@ -1,7 +1,5 @@
 """Choose the machine's disk for each volume: the one with its data, wherever that now is, or else a blank one."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """Read DRBD 8.4's internal metadata from disks that no configuration names yet."""
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Iterable
 from dataclasses import dataclass

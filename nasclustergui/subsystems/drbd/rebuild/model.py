@@ -1,7 +1,5 @@
 """The facts from which a node's resources are restored."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

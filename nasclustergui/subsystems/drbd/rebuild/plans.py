@@ -1,7 +1,5 @@
 """The steps that bring a node's resources up again, as a secondary that can only receive data."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

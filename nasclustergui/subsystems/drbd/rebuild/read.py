@@ -1,7 +1,5 @@
 """Read the resources that the survivors share with the lost node, and the metadata on the machine's disks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Choose the addresses, port and minor number of a new resource, and write its file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 

@@ -1,7 +1,5 @@
 """The dialog that creates a resource."""
 
-from __future__ import annotations
-
 from itertools import count, zip_longest
 
 from PySide6.QtCore import QSize

@@ -1,7 +1,5 @@
 """The disks of all nodes, two of which are paired by dragging one onto the other, or with the keyboard."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QPointF, Qt, Signal
 from PySide6.QtGui import QMouseEvent
 from PySide6.QtWidgets import QApplication

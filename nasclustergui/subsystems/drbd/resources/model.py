@@ -1,7 +1,5 @@
 """The description of a new resource."""
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import dataclass, field
 from enum import StrEnum

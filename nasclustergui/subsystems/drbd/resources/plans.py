@@ -1,7 +1,5 @@
 """The plans that create and delete a resource. They raise InvalidInput."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

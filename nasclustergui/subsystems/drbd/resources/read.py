@@ -1,7 +1,5 @@
 """Read what the plan for a new resource needs from a node."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """The dialogs that promote a node and switch over."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QCheckBox, QLineEdit
 
 from nasclustergui.core.i18n import _

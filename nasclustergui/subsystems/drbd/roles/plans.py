@@ -1,7 +1,5 @@
 """The plans that promote a node, demote it, and move the primary role with its mounts to another node."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The commands that show and resolve a split-brain."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

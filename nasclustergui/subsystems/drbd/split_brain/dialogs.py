@@ -1,7 +1,5 @@
 """The dialog that compares the sides of a split-brain."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QButtonGroup, QRadioButton
 

@@ -1,7 +1,5 @@
 """The sides of a split-brain, as the user needs to compare them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _

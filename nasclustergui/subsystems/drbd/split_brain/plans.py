@@ -1,7 +1,5 @@
 """The plan that resolves a split-brain. As in DRBD's manual, the node that loses its changes is the victim."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The dialogs that repair differing blocks and limit a resync."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QLineEdit
 
 from nasclustergui.core.i18n import _

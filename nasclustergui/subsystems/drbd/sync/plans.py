@@ -1,7 +1,5 @@
 """The plans that verify and repair the copies, and pause, resume or limit a resync. They raise InvalidInput."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from itertools import product

@@ -1,7 +1,5 @@
 """Checks of users, roles and authentication."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.command import Secret

@@ -1,7 +1,5 @@
 """Handlers for `etcd user`, `etcd role`, `etcd auth` and `etcd certificate`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from typing import Any
 

@@ -4,8 +4,6 @@ A permission's keys are written as etcdctl expects them: KEY, KEY END, `--prefix
 Bytes that are not valid UTF-8 are preserved (surrogateescape).
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.command import Command, Secret

@@ -1,7 +1,5 @@
 """Dialogs for etcd's users, roles and authentication."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QWidget
 

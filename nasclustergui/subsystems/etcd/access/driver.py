@@ -1,7 +1,5 @@
 """Runs the `etcdctl user`, `role` and `auth` commands as the user logged in for administration."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from nasclustergui.core.command import Command, Result, Secret

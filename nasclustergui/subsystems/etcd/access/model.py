@@ -1,7 +1,5 @@
 """etcd's users and roles, and descriptions of their permissions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import Enum, auto

@@ -3,8 +3,6 @@
 They raise InvalidInput for a change that would cause a lockout.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 

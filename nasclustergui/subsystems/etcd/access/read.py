@@ -1,7 +1,5 @@
 """Reads etcd's users, roles and TLS certificates. Runs in worker threads."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.clock import collect_response_timestamps, oldest_response_timestamp, wall_time

@@ -1,7 +1,5 @@
 """The situations in which creating or extending etcd would lose data or cannot succeed."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.local.authority import missing_authority_error

@@ -1,7 +1,5 @@
 """The desired etcd nodes, and the facts from which the remaining steps are derived."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING

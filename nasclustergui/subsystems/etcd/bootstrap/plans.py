@@ -4,8 +4,6 @@ All initial members are configured before the first one starts. From then on the
 manager joins as a learner.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

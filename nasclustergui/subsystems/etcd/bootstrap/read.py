@@ -1,7 +1,5 @@
 """Reads the facts for creating or extending etcd. It needs neither packages nor a CA, and changes nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The steps that turn a node into an etcd member. Each runs on the node and can be repeated."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The dialogs that renew certificates, import a CA and add an administrator."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from PySide6.QtCore import QSize

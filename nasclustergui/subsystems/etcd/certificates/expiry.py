@@ -1,7 +1,5 @@
 """Read when the certificates of etcd and of the profile expire."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable

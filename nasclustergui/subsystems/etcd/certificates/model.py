@@ -1,7 +1,5 @@
 """The certificate files that etcd, the heartbeats, GlusterFS and this workstation use."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Plans that import a CA, add an administrator or run a single certificate step."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Reads the certificate files with one command per node. It works while etcd is unavailable."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import replace

@@ -3,8 +3,6 @@
 etcd loads its own certificate for every new connection, so members are restarted only for a new CA certificate.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.clock import wall_time

@@ -1,7 +1,5 @@
 """The actions of the History and Compare tabs. They act on all selected rows, so the views check the selection."""
 
-from __future__ import annotations
-
 from nasclustergui.core.actions import RowAction
 from nasclustergui.core.i18n import _
 

@@ -1,7 +1,5 @@
 """Checks of the keys that a step has written or deleted."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from nasclustergui.core.job import Job

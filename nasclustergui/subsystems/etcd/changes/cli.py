@@ -1,7 +1,5 @@
 """Handlers for `etcd history`, `compare` and `restore`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from typing import Any
 

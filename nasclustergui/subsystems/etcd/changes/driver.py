@@ -1,7 +1,5 @@
 """Runs transactions, exports of a prefix, and deletions of the keys in a backup."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
 from nasclustergui.keyvalue import transactions

@@ -1,7 +1,5 @@
 """Key histories, and comparisons of a prefix at two revisions."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.stored import stored_as

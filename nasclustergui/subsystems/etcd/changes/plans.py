@@ -1,7 +1,5 @@
 """Plans that restore old values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Reads the history of a key, and the keys under a prefix at given revisions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import InvalidInput, StoreError

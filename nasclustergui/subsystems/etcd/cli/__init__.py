@@ -5,8 +5,6 @@ The handlers (`handler(session, options) -> Exit`) are imported on demand.
 A command with `runs_plan=True` modifies etcd, so it also gets the options for reviewing and confirming a plan.
 """
 
-from __future__ import annotations
-
 import argparse
 
 from nasclustergui.console.commands import CommandGroup, add_common_options

@@ -1,7 +1,5 @@
 """Helpers for CLI handlers that read from etcd and then run a plan."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable
 

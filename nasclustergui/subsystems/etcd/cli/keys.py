@@ -1,7 +1,5 @@
 """Binds the commands on keys, which both stores share, to etcd."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

@@ -1,7 +1,5 @@
 """The `--as` option, and password prompts for etcd users."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 

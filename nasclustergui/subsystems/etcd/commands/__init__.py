@@ -4,8 +4,6 @@ They run over gRPC from this workstation with the profile's endpoints and login,
 client certificate. Steps with such a command have no node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.core.command import DEFAULT_TIMEOUT, Command, Secret

@@ -1,7 +1,5 @@
 """The `etcdctl` commands for membership, leadership and database maintenance."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

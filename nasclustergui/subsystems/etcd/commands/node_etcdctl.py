@@ -1,7 +1,5 @@
 """Commands that run etcdctl on a node, for when this workstation cannot log in to etcd."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.command import Command

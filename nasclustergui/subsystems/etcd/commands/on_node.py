@@ -3,8 +3,6 @@
 Nothing is ever deleted: files and directories are renamed with a timestamp.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """The actions of the Coordination tab."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Checks of leases and locks."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Handlers for the `etcd` commands about leases, locks, elections, services and heartbeats."""
 
-from __future__ import annotations
-
 import time
 from argparse import Namespace
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The `etcdctl lease`, `lock` and `elect` commands."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.command import Command

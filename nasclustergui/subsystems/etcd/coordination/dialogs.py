@@ -1,7 +1,5 @@
 """The dialogs for acquiring a lock, campaigning in an election and granting a lease."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QWidget
 

@@ -1,7 +1,5 @@
 """Runs `etcdctl lease`, `lock` and `elect`. The application itself holds the resulting leases and locks."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import InvalidInput, StoreError
 from nasclustergui.core.i18n import _

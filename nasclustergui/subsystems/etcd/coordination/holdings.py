@@ -1,7 +1,5 @@
 """The leases, locks and candidacies that the application holds in etcd until it exits."""
 
-from __future__ import annotations
-
 import threading
 import time
 from dataclasses import dataclass, field

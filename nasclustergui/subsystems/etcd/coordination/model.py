@@ -1,7 +1,5 @@
 """Leases, locks, elections, service registrations and heartbeats as read from etcd."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field

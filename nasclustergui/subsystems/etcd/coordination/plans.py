@@ -1,7 +1,5 @@
 """Plans for leases, locks and elections."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Reads leases, locks, elections, services and heartbeats. A part that is not readable does not hide the others."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor

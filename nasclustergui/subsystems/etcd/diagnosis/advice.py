@@ -1,7 +1,5 @@
 """Name the cause of an etcd outage, and what to do about it. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.errors import NasError

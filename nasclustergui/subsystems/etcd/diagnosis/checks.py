@@ -1,7 +1,5 @@
 """The postcondition of starting etcd's members."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """What a node shows about its etcd member."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import Enum, auto
 

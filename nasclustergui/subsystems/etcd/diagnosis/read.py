@@ -1,7 +1,5 @@
 """Read etcd's unit, journal and data directory on the nodes. Runs in worker threads."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Mapping, Sequence

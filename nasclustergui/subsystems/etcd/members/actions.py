@@ -1,7 +1,5 @@
 """The actions of the Members tab."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import NamedTuple
 

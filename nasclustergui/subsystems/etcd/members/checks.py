@@ -1,7 +1,5 @@
 """Checks of etcd's members and its database."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Annotated

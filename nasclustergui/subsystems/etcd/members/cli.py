@@ -1,7 +1,5 @@
 """Handlers for the `etcd` commands about members, database maintenance and recovery."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable
 from pathlib import Path

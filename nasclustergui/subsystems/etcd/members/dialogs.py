@@ -1,7 +1,5 @@
 """The dialogs for adding a member, compacting the history and saving a snapshot."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Runs the `etcdctl` commands for membership and database maintenance, using the admin login."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Plans for membership, leadership and database maintenance. They raise InvalidInput for what etcd would reject."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

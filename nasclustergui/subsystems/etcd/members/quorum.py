@@ -1,7 +1,5 @@
 """The effect of membership changes on quorum and fault tolerance."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 

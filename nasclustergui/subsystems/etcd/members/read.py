@@ -1,7 +1,5 @@
 """Reads the members' status and their settings on the nodes. Runs in worker threads."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Recovery from a full database, a failed member, or the permanent loss of quorum."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """The status of a member as it is shown."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Provides and validates the certificates of a new member."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

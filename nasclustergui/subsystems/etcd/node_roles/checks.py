@@ -1,7 +1,5 @@
 """Checks of a node's promotion or demotion."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _

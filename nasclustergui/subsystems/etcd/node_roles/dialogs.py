@@ -4,8 +4,6 @@ Promoting makes a node a voting member of etcd (a "manager"); demoting removes i
 "Leftovers" are an etcd service or etcd data that remain on a node that is not a member.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from typing import Any

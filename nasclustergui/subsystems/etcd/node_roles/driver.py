@@ -1,7 +1,5 @@
 """Waits for a promoted node to become an etcd member, and updates its registered role."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError, PlanOutdated, ServiceDown, StoreError
 from nasclustergui.core.i18n import _

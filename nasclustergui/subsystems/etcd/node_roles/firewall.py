@@ -1,7 +1,5 @@
 """Find the firewall rules that a new etcd member needs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 A "manager" is a node that is a voting member of etcd, and a "worker" is any other node.
 """
 
-from __future__ import annotations
-
 import stat
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ A "manager" is a node that is a voting member of etcd, and a "worker" is any oth
 "Leftovers" are an etcd service or etcd data that remain on a node that is not a member.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 

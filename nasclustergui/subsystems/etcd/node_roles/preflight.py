@@ -1,7 +1,5 @@
 """Preflight checks for promoting a node to a voting member of etcd (a "manager")."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

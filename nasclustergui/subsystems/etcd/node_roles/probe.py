@@ -1,7 +1,5 @@
 """Commands that inspect a node, and their parsers. They change nothing and need only Debian's base system."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 import re

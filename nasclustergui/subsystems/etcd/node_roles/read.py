@@ -4,8 +4,6 @@ The new member's settings are copied from an existing member, the "template". To
 small script listens on two ports of the node for a few seconds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

@@ -4,8 +4,6 @@ etcd accepts each option as a flag (`--client-cert-auth`) or as a variable (`ETC
 precedence (etcd op-guide, "Configuration flags"). Debian's unit reads the variables from /etc/default/etcd.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 import shlex

@@ -1,7 +1,5 @@
 """The steps that make a node an etcd member or remove it: on the node, in etcd and in the profile."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -3,8 +3,6 @@
 "Leftovers" are an etcd service or etcd data that remain on a node that is not a member.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 

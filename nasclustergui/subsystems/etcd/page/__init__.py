@@ -1,7 +1,5 @@
 """The etcd page: keys, changes, coordination, members and access control."""
 
-from __future__ import annotations
-
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.node_roles.view import NodeRolesFlow
 from nasclustergui.subsystems.etcd.page.configuration import ConfigurationPage

@@ -1,7 +1,5 @@
 """The etcd page, with one tab for each section."""
 
-from __future__ import annotations
-
 from functools import cached_property, partial
 from importlib import import_module
 from typing import TYPE_CHECKING, cast

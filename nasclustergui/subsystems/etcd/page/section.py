@@ -1,7 +1,5 @@
 """The base class of the etcd page's sections, and their background reader."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """The tables of the Coordination and Access tabs, and the switch between them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from nasclustergui.core.actions import RowAction

@@ -1,7 +1,5 @@
 """The steps that register the machine in etcd, and forget a node that it replaces. No I/O."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterator
 from dataclasses import replace

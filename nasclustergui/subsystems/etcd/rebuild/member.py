@@ -3,8 +3,6 @@
 The settings are written before the lost member is removed, so that a later run still knows that the node is a manager.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The facts from which the return of a member and its heartbeat is planned."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Read etcd and the machine for a rebuild or a replacement."""
 
-from __future__ import annotations
-
 from dataclasses import astuple, replace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The postcondition of copying directory attributes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.i18n import _, summarize_names

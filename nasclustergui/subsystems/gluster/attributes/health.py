@@ -1,7 +1,5 @@
 """Report directories whose permissions depend on the set that answers."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.text import printable

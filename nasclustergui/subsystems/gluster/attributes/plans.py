@@ -4,8 +4,6 @@ When GlusterFS creates a directory on a new set, it omits attributes such as the
 from any set, and removing the old sets loses the attribute for good.
 """
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """Compare the machines' disks with the bricks in a backup. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 

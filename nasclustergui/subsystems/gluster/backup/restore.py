@@ -1,7 +1,5 @@
 """The steps that mount the surviving bricks, and later the volumes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

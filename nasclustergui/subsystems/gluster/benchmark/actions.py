@@ -1,7 +1,5 @@
 """The actions of the Benchmark tab."""
 
-from __future__ import annotations
-
 from nasclustergui.core.actions import RowAction
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.actions import tab_action

@@ -1,7 +1,5 @@
 """Estimates each workload's bottleneck, and compares two runs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Decides where a benchmark runs, and refuses one that could harm the volume."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """The commands `gluster volume benchmark` and `gluster volume benchmark-results`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

@@ -1,7 +1,5 @@
 """The table of benchmark results, for the window and the command line."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from nasclustergui.core.i18n import _, pgettext

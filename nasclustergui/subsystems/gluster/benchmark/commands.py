@@ -3,8 +3,6 @@
 Each test is a transient systemd service with a time limit, so it ends and cleans up even if the connection is lost.
 """
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.node_library import bundled_script
 from nasclustergui.machines.files import with_replace_file

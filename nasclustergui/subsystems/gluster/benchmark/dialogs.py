@@ -1,7 +1,5 @@
 """The dialog that starts a benchmark."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QCheckBox, QSpinBox, QWidget
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """Saves the results after the last test of a benchmark plan."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 

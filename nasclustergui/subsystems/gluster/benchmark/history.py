@@ -1,7 +1,5 @@
 """Keeps the benchmark runs of each volume on this workstation, one JSON file per run."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The settings and results of a benchmark. `BenchmarkRun` is stored, so its field names must not change."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The plan that benchmarks a volume: first the network, then the disks, then the volume itself."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Finds the nodes that lack fio, and collects the results of a benchmark from the nodes."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Sequence

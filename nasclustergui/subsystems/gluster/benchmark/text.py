@@ -1,7 +1,5 @@
 """Describes benchmark results in words and as JSON."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.codec import to_json_data

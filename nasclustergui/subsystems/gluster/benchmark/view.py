@@ -1,7 +1,5 @@
 """The Benchmark tab of a volume: the results of one run, compared with another."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QComboBox, QPlainTextEdit
 
 from nasclustergui.core.i18n import _, pgettext

@@ -1,7 +1,5 @@
 """The actions of the Bitrot tab."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The command `gluster volume bitrot`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Verify the copies of a file on their nodes, and decide whether a corrupted one can be healed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.command import Result

@@ -1,7 +1,5 @@
 """The dialog for bitrot settings: scrub frequency, throttle and signing delay."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from PySide6.QtWidgets import QComboBox, QSpinBox, QWidget

@@ -1,7 +1,5 @@
 """Tracks the progress while corrupted copies are rebuilt."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
 

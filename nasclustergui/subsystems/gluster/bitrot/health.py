@@ -1,7 +1,5 @@
 """The problem of a volume with corrupted files."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import format_count

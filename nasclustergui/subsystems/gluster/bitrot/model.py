@@ -1,7 +1,5 @@
 """Data types for the scrub status and for the copies of a corrupted file."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

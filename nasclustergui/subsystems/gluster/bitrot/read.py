@@ -3,8 +3,6 @@
 All `volume bitrot` commands are run in plain text mode: with `--xml`, the status and all errors print nothing.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

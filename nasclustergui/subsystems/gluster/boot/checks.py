@@ -1,7 +1,5 @@
 """The postcondition that a mount is restored at boot."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.check import Check

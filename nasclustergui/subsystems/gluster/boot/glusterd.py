@@ -3,8 +3,6 @@
 A running glusterd works from memory, so damage to its files only shows at the next start.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

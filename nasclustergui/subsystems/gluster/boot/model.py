@@ -1,7 +1,5 @@
 """The current and the configured mount of a path, and the rules that compare the two."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import Enum, auto

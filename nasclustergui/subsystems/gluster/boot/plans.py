@@ -1,7 +1,5 @@
 """The plan that configures a brick's file system to be mounted at boot."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """Read how paths on a node are mounted, and what restores these mounts at boot."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Find bricks that would stay offline after a reboot because their file system is not mounted again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

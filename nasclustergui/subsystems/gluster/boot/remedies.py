@@ -1,7 +1,5 @@
 """Explains why a file system is not mounted at boot, and whether a plan can change that."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.i18n import _

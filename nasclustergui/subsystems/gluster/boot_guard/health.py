@@ -1,7 +1,5 @@
 """The problems of lost snapshots, damaged snapshot records and nodes without the boot guard."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency

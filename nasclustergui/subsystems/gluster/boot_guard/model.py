@@ -1,7 +1,5 @@
 """What a node holds of the pool's snapshots."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

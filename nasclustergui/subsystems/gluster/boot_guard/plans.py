@@ -1,7 +1,5 @@
 """The plan that installs the boot guard, and starts glusterd where it failed for lack of it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

@@ -1,7 +1,5 @@
 """The files of the boot guard, and the steps that install them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Read the snapshots on the nodes themselves. GlusterFS reports a brick as running after its disk is gone."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from dataclasses import replace

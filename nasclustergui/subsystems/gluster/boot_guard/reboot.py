@@ -1,7 +1,5 @@
 """Find the snapshots that would keep glusterd from starting after a reboot."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The precondition for renaming an old directory at a brick path."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.check import Check

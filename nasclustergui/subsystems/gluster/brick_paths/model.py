@@ -1,7 +1,5 @@
 """The state of a directory that is to become a brick, and the warnings about it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum

@@ -3,8 +3,6 @@
 `export_success_marker=""` means that a plan exported as a shell script checks only the exit status.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

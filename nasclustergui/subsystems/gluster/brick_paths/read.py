@@ -1,7 +1,5 @@
 """Inspect the paths of new bricks, with one command per node."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 from uuid import UUID

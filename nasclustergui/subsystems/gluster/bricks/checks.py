@@ -1,7 +1,5 @@
 """The checks for removing bricks and adding replicas."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Annotated

@@ -1,7 +1,5 @@
 """The `gluster volume remove-brick` command."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import dataclass, replace
 from functools import partial

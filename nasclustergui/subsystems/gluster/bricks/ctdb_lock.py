@@ -1,7 +1,5 @@
 """Move CTDB's cluster lock before sets are removed. It is always locked, so GlusterFS would never migrate it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.command import Command

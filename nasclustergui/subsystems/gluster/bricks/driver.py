@@ -1,7 +1,5 @@
 """Tracks the progress of a brick removal, which runs on the cluster and continues independently of the tracking."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping, Sequence
 

@@ -6,8 +6,6 @@ so a second brick counts as a source of the same entry only if a third brick is 
 heal target. If all bricks list an entry, they either blame each other or the source is unknown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Plans that shrink a volume by removing whole sets. Files are migrated first unless the removal is forced."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from enum import StrEnum

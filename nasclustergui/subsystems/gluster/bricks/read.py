@@ -1,7 +1,5 @@
 """Reads the status of a brick removal, and the files that remain on its bricks."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial

@@ -1,7 +1,5 @@
 """Calculations for a brick removal: the affected sets, the space needed and the progress. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """Validate a change of the replica count and compute the resulting volume layout. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 

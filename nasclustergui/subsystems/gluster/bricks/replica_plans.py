@@ -1,7 +1,5 @@
 """Plans that change the replica count of a volume."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from nasclustergui.core.errors import InvalidInput

@@ -4,8 +4,6 @@ They are built on every command-line start, so this module must stay cheap to im
 options) -> Exit`) are loaded on demand.
 """
 
-from __future__ import annotations
-
 import argparse
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Parse the arguments of `gluster volume create` and `add-brick` the same way as the gluster CLI."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """Helpers shared by the `gluster` commands: blocking queries of the pool, and lookups by name."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable, Collection
 

@@ -1,7 +1,5 @@
 """Read the clients of a volume. This takes the volume lock, so it is done rarely and only on demand."""
 
-from __future__ import annotations
-
 import re
 import threading
 from collections import Counter

@@ -4,8 +4,6 @@ Each builder returns a `Command` whose arguments are a list, never a shell line.
 parser. The other commands are changes, whose responses `changes.require_change_succeeded` evaluates.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Evaluate the responses to commands that change something."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Strict XML parsing, with entities, network access and error recovery disabled."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Parsers for heal commands: launches, backlogs, entry lists, crawls and split-brain resolutions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

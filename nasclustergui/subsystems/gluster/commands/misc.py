@@ -1,7 +1,5 @@
 """Parsers for the option catalogue and the version."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ As long as the processes and task states are unchanged, the last `volume status`
 taken again.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace

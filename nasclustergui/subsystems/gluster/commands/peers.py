@@ -1,7 +1,5 @@
 """The parser for `pool list` and `peer status`."""
 
-from __future__ import annotations
-
 from nasclustergui.subsystems.gluster.commands.document import Element
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, translate_parse_errors, xml_or_raise
 from nasclustergui.subsystems.gluster.commands.values import (

@@ -4,8 +4,6 @@ The patterns match `opErrstr` or the plain output of GlusterFS 10, whose wording
 pattern matches, the original message is shown. It is always kept in the error's details.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -5,8 +5,6 @@ error line plus a valid empty document, and a stopped glusterd with plain text. 
 text: a response that is not exactly as expected is an error.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Parsers for `volume status`: running processes, brick usage and background tasks."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

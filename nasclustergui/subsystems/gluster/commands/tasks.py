@@ -1,7 +1,5 @@
 """Parsers for `rebalance … status|stop` and `remove-brick … status|stop`: the migration progress on each node."""
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.i18n import _

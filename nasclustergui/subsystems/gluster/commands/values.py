@@ -1,7 +1,5 @@
 """Typed access to XML elements. A missing or invalid value raises a ValueError that names the element."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

@@ -3,8 +3,6 @@
 The plain text parser is the fallback for when a path that is not UTF-8 empties the XML output for all volumes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import NamedTuple

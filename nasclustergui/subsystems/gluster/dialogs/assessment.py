@@ -1,7 +1,5 @@
 """Assess a layout draft: the failures it tolerates, and warnings about it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import IntEnum

@@ -1,7 +1,5 @@
 """What the dialogs that accept blank disks have in common."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from PySide6.QtCore import QSignalBlocker

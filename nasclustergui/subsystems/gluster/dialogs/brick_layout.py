@@ -1,7 +1,5 @@
 """The base of the dialogs that assign disks to sets: disk list, set editor, summary and footer."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QRectF, QSize, Qt
 from PySide6.QtWidgets import QCheckBox, QLayout, QScrollArea, QWidget
 

@@ -1,7 +1,5 @@
 """Inspect the brick directories on the nodes while the user is assigning disks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 

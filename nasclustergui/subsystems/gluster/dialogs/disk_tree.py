@@ -1,7 +1,5 @@
 """A tree of all nodes' disks, from which disks are assigned to slots by dragging or with the keyboard."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from PySide6.QtCore import QPointF, Qt, Signal

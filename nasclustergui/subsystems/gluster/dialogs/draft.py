@@ -1,7 +1,5 @@
 """The editable assignment of disks to sets before a volume is created or expanded."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The summary of a layout draft: tiles for capacity and fault tolerance, and a list of warnings."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtWidgets import QWidget

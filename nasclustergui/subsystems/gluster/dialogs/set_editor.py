@@ -1,7 +1,5 @@
 """The editor in which disks are assigned to the slots of sets, by drag and drop or by keyboard."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from PySide6.QtCore import QEvent, QPointF, QRectF, Qt, Signal

@@ -1,7 +1,5 @@
 """The geometry of the set editor's boxes and slots, used for painting and hit testing."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Painting of the set editor's boxes, slots and dragged disks."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QMimeData, QRectF, Qt
 from PySide6.QtGui import QPainter, QPen
 from PySide6.QtWidgets import QWidget

@@ -1,7 +1,5 @@
 """Replace a failed disk with a blank one, which the same plan prepares."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

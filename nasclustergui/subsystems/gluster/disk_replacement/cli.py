@@ -1,7 +1,5 @@
 """The commands `gluster volume failed-disk`, `replace-brick` and `reset-brick`, using the same plans as the wizard."""
 
-from __future__ import annotations
-
 import shlex
 from argparse import Namespace
 from collections.abc import Iterator

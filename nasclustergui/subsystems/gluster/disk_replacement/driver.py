@@ -1,7 +1,5 @@
 """Tracks the progress of a reset or replaced brick until its heal is verified."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
 from contextlib import suppress

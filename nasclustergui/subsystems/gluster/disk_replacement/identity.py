@@ -1,7 +1,5 @@
 """Find the physical disks below a file system, so that the right one is pulled."""
 
-from __future__ import annotations
-
 import json
 
 from nasclustergui.core.command import Command

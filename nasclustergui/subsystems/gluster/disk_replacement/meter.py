@@ -4,8 +4,6 @@ The backlog alone is misleading: it starts at 1, the root directory, and grows a
 the brick's used inodes and bytes are compared with those of the other bricks in its set.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.subsystems.gluster.estimate import ProgressEstimate, RateEstimator

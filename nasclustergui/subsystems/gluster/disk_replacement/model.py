@@ -1,7 +1,5 @@
 """The state of a brick's directory and disk, and the diagnosis derived from it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

@@ -1,7 +1,5 @@
 """Diagnose the bricks of a volume to find failed ones and replacements in progress."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from nasclustergui.core.errors import InvalidInput

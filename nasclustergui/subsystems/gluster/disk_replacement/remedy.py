@@ -1,7 +1,5 @@
 """Recommend a remedy for a diagnosed brick and build its plan. Shared by the window and the command line."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """Choose the disk that the wizard suggests for a brick whose own disk has failed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Inspect brick directories on their nodes without changing them: mount, errors, volume ID and free space."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Mapping, Sequence

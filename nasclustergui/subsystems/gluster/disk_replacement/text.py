@@ -1,7 +1,5 @@
 """Labels for a brick's diagnosis, shared by the wizard and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault
 

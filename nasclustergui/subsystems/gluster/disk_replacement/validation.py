@@ -1,7 +1,5 @@
 """Validate a brick replacement, including risky cases that GlusterFS itself would accept."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

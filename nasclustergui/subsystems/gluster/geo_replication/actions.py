@@ -1,7 +1,5 @@
 """The actions of the Geo-replication tab. The data of every row is its session."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.actions import RowAction

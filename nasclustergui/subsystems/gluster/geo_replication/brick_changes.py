@@ -4,8 +4,6 @@ While a session is started, glusterd refuses to replace or reset a brick, and to
 bricks, but a node that was no peer when the session was created lacks its keys.
 """
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The preconditions and postconditions of geo-replication steps."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

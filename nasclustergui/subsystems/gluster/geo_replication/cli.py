@@ -1,7 +1,5 @@
 """The command `gluster volume geo-replication`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Dialogs for creating a geo-replication session and changing one of its settings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Waits for the workers of a geo-replication session to change state."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.core.check_args import from_args

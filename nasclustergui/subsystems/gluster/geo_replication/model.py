@@ -1,7 +1,5 @@
 """Data types for geo-replication sessions."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Read geo-replication sessions, their settings, and whether the nodes meet the prerequisites."""
 
-from __future__ import annotations
-
 import random
 import re
 from collections.abc import Mapping

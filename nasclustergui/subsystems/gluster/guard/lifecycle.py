@@ -1,7 +1,5 @@
 """Give a joining or rebuilt peer the brick guard if the other nodes have it."""
 
-from __future__ import annotations
-
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.remote.node import Nodes

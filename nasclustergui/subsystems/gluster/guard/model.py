@@ -1,7 +1,5 @@
 """What the brick guard reports. The values of the enums are shared with resources/gluster/nascluster_guard."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The plans that install the brick guard, let it delete snapshots, and dismiss its marks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from urllib.parse import quote
 

@@ -1,7 +1,5 @@
 """Read the brick guards and their marks."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What plans do about bricks that are suspect, or known to differ. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from nasclustergui.core.errors import InvalidInput

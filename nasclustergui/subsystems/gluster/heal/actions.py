@@ -1,7 +1,5 @@
 """The actions of the Self-heal tab and of its findings."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.actions import RowAction

@@ -1,7 +1,5 @@
 """The command `gluster volume heal NAME [full | info [summary] | diagnose]`."""
 
-from __future__ import annotations
-
 import time
 from argparse import Namespace
 from typing import Any

@@ -1,7 +1,5 @@
 """Diagnose why a volume's heal backlog isn't shrinking. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.core.clock import wall_time

@@ -1,7 +1,5 @@
 """The input and the results of a heal diagnosis."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The heal backlog of each volume since the application started. Updated on every reading, whichever page is open."""
 
-from __future__ import annotations
-
 import math
 from collections import deque
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Heal details that are not part of the pool's state: pending entries, crawls and data collected on the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Plans for the self-heal daemon. The plans that trigger heals are in `gluster.volumes.plans`."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _

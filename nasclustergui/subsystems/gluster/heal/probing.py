@@ -1,7 +1,5 @@
 """Inspect a node's bricks and self-heal daemon with one read-only command that takes no lock."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Mapping, Sequence

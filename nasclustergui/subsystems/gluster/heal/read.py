@@ -1,7 +1,5 @@
 """Read pending heal entries, crawl statistics and node probes. Call from worker threads."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections import defaultdict

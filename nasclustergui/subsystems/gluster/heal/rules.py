@@ -1,7 +1,5 @@
 """Diagnosis rules. Each detects one fault that keeps a volume from healing and returns a finding or None."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import format_size, short_time

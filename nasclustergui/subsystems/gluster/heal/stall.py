@@ -1,7 +1,5 @@
 """Explain to a waiting plan why a heal makes no progress. Runs in a worker thread."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job

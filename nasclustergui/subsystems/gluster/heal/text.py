@@ -1,7 +1,5 @@
 """Labels for heal roles and pending entries, shared by the window and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.subsystems.gluster.heal.model import EntryKind, EntryState, HealRole
 

@@ -1,7 +1,5 @@
 """Find directories whose Windows ACLs or other security attributes differ between sets, in a sample."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 

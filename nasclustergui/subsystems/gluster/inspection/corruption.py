@@ -1,7 +1,5 @@
 """Count the files that the scrubber has marked on the bricks. `scrub status` would take the lock."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """Find bricks on failed disks. GlusterFS takes about 50 s to stop such a brick, and never says why it did."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Find reached quota limits from the bricks' attributes. `quota list` would take the lock and mount the volume."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Find the snapshot schedules that have failed, are stopped or cannot be read."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 

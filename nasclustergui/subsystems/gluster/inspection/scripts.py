@@ -1,7 +1,5 @@
 """Run a script for many bricks, with one command on each node."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 

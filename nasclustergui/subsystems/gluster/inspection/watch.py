@@ -1,7 +1,5 @@
 """Repeat the inspections of the bricks in the background, so that a poll never waits for a hung disk."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Collection, Hashable, Mapping, Sequence

@@ -4,8 +4,6 @@ A client does not lock a file again on a brick that has restarted, so a rolling 
 It may not even reopen the file there, which then loses its quorum while the volume is healthy.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence

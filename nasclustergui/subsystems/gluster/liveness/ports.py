@@ -1,7 +1,5 @@
 """Find brick ports that another node cannot connect to. GlusterFS reports such bricks as online."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Repeat the liveness probes in the background, so that a poll never waits for a hung brick."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections import Counter

@@ -1,7 +1,5 @@
 """The dialog that shows the fstab line or systemd unit for mounting a volume on a client. It changes nothing."""
 
-from __future__ import annotations
-
 import math
 
 from PySide6.QtCore import QSize

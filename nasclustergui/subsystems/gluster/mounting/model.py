@@ -1,7 +1,5 @@
 """Generate the fstab(5) line or systemd.mount(5) unit that mounts a volume on a client. Nothing is executed."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The actions of a volume's Options tab. Single options are changed in the tab's editor."""
 
-from __future__ import annotations
-
 from nasclustergui.core.actions import RowAction
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.actions import ActionState, tab_action

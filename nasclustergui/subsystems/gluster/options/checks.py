@@ -1,7 +1,5 @@
 """The precondition for changing an option."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _

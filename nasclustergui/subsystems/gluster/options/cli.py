@@ -1,7 +1,5 @@
 """The commands `gluster volume get`, `set`, `reset` and `options`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Verifies that gluster applied the change of an option."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.core.errors import NasError

@@ -1,7 +1,5 @@
 """State the options that make a volume refuse writes. They may be intended, so they raise no alarm."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Data types for options: value, default, whether they are set explicitly, and gluster's help text."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Plans that change options, with one reversible step per option."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """Read options and option groups, and build the commands that change options. Reads take no lock but block."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Warnings about risky option values. Gluster itself asks for confirmation on a few options and warns about none."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 

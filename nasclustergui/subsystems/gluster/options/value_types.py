@@ -1,7 +1,5 @@
 """Infer the value type of an option from its default, its help text and gluster's observed error messages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The GlusterFS page: volumes and peers."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.page.context import StorageContext

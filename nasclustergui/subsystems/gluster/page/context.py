@@ -1,7 +1,5 @@
 """The context shared by all parts of the storage page."""
 
-from __future__ import annotations
-
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile

@@ -1,7 +1,5 @@
 """Per-volume lists that are loaded only on request, because reading them is slow or takes a lock."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple, Unpack
 

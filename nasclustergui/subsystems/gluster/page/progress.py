@@ -1,7 +1,5 @@
 """Progress bars for rebalances, brick removals and heals."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import estimate_text, format_count, format_duration, format_percent
 from nasclustergui.subsystems.gluster.bricks.removal import find_remove_brick_task

@@ -1,7 +1,5 @@
 """Turn volume actions into plans, either directly or through a dialog."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

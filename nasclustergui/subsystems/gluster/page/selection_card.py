@@ -1,7 +1,5 @@
 """The details of the selected row of a section."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtWidgets import QWidget

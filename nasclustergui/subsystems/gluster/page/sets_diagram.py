@@ -1,7 +1,5 @@
 """A diagram of a volume's sets, with one box per set and one slot per brick."""
 
-from __future__ import annotations
-
 import math
 
 from PySide6.QtCore import QPointF, QRectF, Qt, Signal

@@ -1,7 +1,5 @@
 """The Shares tab of a volume: the SMB shares and NFS exports on it, and the ways to a new one."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtGui import QHideEvent, QShowEvent

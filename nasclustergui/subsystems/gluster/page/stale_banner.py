@@ -1,7 +1,5 @@
 """The banner that explains why the volumes are stale."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from nasclustergui.core.errors import NasError

@@ -1,7 +1,5 @@
 """The GlusterFS page: the volume tree, the pool's sections, and the page of one volume."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The common layout of the sections for GlusterFS's background tasks, heal and rebalance, and their findings list."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from functools import partial

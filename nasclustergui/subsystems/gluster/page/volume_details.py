@@ -1,7 +1,5 @@
 """The details of the selected volume or brick, and the banner with a volume's most urgent problem."""
 
-from __future__ import annotations
-
 from PySide6.QtGui import QResizeEvent
 from PySide6.QtWidgets import QBoxLayout
 

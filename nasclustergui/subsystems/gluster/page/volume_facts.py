@@ -1,7 +1,5 @@
 """The facts about a volume or a brick that its details and its summary show."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import _, ngettext

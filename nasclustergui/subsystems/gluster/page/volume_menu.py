@@ -1,7 +1,5 @@
 """The grouped menu of the actions on a volume or one of its bricks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The page of one volume: a summary, and its sections in groups."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

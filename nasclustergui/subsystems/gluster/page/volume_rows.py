@@ -1,7 +1,5 @@
 """The rows of the volume tree: volumes, their sets and their bricks. Unchanged rows are reused."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The first tab of a volume's page."""
 
-from __future__ import annotations
-
 from PySide6.QtGui import QGuiApplication
 
 from nasclustergui.core.i18n import _, pgettext, summarize_names

@@ -1,7 +1,5 @@
 """The actions of the Peers tab. A row's data is a peer, or the name of a node that is not in the pool."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The preconditions of peer changes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.check import Check

@@ -1,7 +1,5 @@
 """The `gluster peer` commands."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from typing import Any
 

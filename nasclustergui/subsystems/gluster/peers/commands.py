@@ -1,7 +1,5 @@
 """Commands that run directly on a node: read its configuration, test name resolution and port 24007, repair it."""
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.command import Command, Result

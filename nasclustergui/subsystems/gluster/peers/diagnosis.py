@@ -5,8 +5,6 @@ During their handshake, two glusterd daemons compare each volume's version, chec
 other. Only the majority can tell which is right, since a rejected node sees all the others as rejected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """The dialog that adds a peer, with the results of the preflight checks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

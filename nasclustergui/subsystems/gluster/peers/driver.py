@@ -1,7 +1,5 @@
 """Waits until the pool reflects a change of its peers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 
 from nasclustergui.core.errors import NasError

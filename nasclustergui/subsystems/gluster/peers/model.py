@@ -1,7 +1,5 @@
 """Each node's view of the pool and its stored volume configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -3,8 +3,6 @@
 They raise InvalidInput for changes that GlusterFS would refuse.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

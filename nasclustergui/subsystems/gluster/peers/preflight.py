@@ -1,7 +1,5 @@
 """Evaluate the data collected about a host before it is added to the pool. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 

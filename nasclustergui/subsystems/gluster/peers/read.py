@@ -3,8 +3,6 @@
 Nothing here takes glusterd's lock. Call from worker threads.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from nasclustergui.core.job import Job

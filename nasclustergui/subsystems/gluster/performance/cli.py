@@ -1,7 +1,5 @@
 """The commands `gluster volume profile` and `gluster volume top`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import asdict
 from functools import partial

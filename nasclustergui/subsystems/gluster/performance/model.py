@@ -1,7 +1,5 @@
 """Data types for the profiling counters of bricks and for the lists of busiest files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Plans that start and stop profiling and reset the counters of `volume top`."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Read `volume profile` and `volume top`. Both take the volume lock, so call them from worker threads."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """Text and table columns for profiling and top results."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """A helper for the most common kind of plan: a single gluster command on a single volume."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Flush a volume in bulk."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step, in_parallel

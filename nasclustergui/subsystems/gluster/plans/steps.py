@@ -4,8 +4,6 @@ A plan lists the resource paths that it changes, such as "gluster/data/settings"
 after another.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace

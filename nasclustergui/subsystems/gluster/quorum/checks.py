@@ -1,7 +1,5 @@
 """The precondition for changing a quorum rule."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 

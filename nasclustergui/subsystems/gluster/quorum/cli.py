@@ -1,7 +1,5 @@
 """The command `gluster volume quorum`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from typing import Any
 

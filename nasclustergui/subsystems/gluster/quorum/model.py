@@ -1,7 +1,5 @@
 """The quorum status of a volume, now and after one more failure. The rules are in `quorum_rules` and `safety`."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from nasclustergui.core.i18n import _, ngettext

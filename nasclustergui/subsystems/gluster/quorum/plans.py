@@ -1,7 +1,5 @@
 """Plans that change quorum rules, showing how each single failure would be affected."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Labels and sentences that describe the quorum status, for the window, plans and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.units import format_count

@@ -1,7 +1,5 @@
 """The Quorum section of a volume: its rules, a diagram of its sets, and the effect of one more failure."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import Qt

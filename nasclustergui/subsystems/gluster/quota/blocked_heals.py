@@ -5,8 +5,6 @@ translator never answers that rename, and the daemon hangs. Without the hidden d
 comes back empty. The nodes' comparison after each heal repairs that, while nothing can repair the hang.
 """
 
-from __future__ import annotations
-
 from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, is_quota_enabled

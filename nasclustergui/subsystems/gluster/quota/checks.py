@@ -1,7 +1,5 @@
 """The preconditions and postconditions of quota steps."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from math import isclose
 

@@ -1,7 +1,5 @@
 """Dialogs for a directory's quota limit and for the quota settings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from PySide6.QtCore import QStringListModel, Signal

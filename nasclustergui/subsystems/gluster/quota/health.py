@@ -1,7 +1,5 @@
 """Problems of volumes on which quotas stop writes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency

@@ -1,7 +1,5 @@
 """Plans that enable and disable quotas and change limits and quota settings."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Read quotas from gluster and from the bricks. Call these functions from worker threads."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Keep quotas from blocking heals, and brick changes from stopping the quota daemon. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.errors import AlreadyInEffect

@@ -1,7 +1,5 @@
 """Table columns and status texts for quotas."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import NamedTuple
 

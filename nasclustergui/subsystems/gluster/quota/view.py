@@ -1,7 +1,5 @@
 """The Quotas section of a volume: a tree of limits with their usage, and the actions on them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

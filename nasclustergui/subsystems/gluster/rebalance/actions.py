@@ -1,7 +1,5 @@
 """The actions of the Rebalance tab and of its findings."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

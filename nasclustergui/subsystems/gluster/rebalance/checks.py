@@ -3,8 +3,6 @@
 A process is orphaned if its node was offline when the rebalance ended and resumed it afterwards.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.check import Check

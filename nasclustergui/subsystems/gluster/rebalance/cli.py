@@ -1,7 +1,5 @@
 """The command `gluster volume rebalance NAME start|stop|status|repair`."""
 
-from __future__ import annotations
-
 import time
 from argparse import Namespace
 from functools import partial

@@ -1,7 +1,5 @@
 """Waits for an orphaned rebalance process to finish."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.core.check_args import from_args

@@ -1,7 +1,5 @@
 """Assess the state of a volume's rebalance and suggest actions. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Point out volumes on which a rebalance may have hidden files."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The progress of each volume's rebalance or brick removal since the application started. Updated on every reading."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass, field
 

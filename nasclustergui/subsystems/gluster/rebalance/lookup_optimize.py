@@ -5,8 +5,6 @@ to which its name hashes. That mark can make a slower node write a different lay
 could not store a link file. See docs/design/gluster-facts.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

@@ -5,8 +5,6 @@ that are on the wrong brick. `lookups` counts queued files, in increments of 300
 docs/design/gluster-facts.md for the measurements.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The rebalance state that each node stores locally for a volume."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Name the files that a rebalance or a removal has left behind, with the reasons and what to do about them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.errors import NasError

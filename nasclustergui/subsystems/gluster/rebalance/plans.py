@@ -4,8 +4,6 @@ A rebalance process is orphaned ("left over") if its node was offline when the r
 afterwards. A stale record is a rebalance that one glusterd still lists although its process is gone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ glusterd keeps a node's last counters in `/var/lib/glusterd/vols/V/node_state.in
 process has "rebalance/V" in its command line.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from dataclasses import replace

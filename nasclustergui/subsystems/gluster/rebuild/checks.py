@@ -1,7 +1,5 @@
 """The comparison of a mounted brick with its replicas, before it starts. See docs/design/rebuild.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Annotated

@@ -1,7 +1,5 @@
 """Give each of the lost peer's bricks a directory on the machine: its own, or an empty one. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from posixpath import dirname

@@ -1,7 +1,5 @@
 """Decide whether the rest of a set can fill a brick, by what those bricks hold. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.errors import InvalidInput

@@ -4,8 +4,6 @@ A brick carries the ID of its volume, but not its position in it. That follows f
 shares with the other bricks of its set. `references` describes those other bricks, by name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from nasclustergui.core.errors import InvalidInput

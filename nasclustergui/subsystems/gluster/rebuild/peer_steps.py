@@ -1,7 +1,5 @@
 """The steps that make the machine a peer. They are plain commands, since each must run on one particular node."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from nasclustergui.core.command import Command

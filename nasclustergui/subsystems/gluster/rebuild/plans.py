@@ -1,7 +1,5 @@
 """The steps that return a peer and its bricks to the pool. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Read the pool and the machine for a rebuild or a replacement."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import partial

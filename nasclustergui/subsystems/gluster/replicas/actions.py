@@ -1,7 +1,5 @@
 """The actions of the Verify tab."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.actions import RowAction

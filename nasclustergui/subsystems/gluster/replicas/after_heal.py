@@ -1,7 +1,5 @@
 """What follows from copies that have not been compared since a brick missed changes. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """Show the values of extended attributes the way their own tools do."""
 
-from __future__ import annotations
-
 import hashlib
 import struct
 from contextlib import suppress

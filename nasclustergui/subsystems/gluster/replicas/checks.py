@@ -1,7 +1,5 @@
 """The checks about a verification, and about the comparison after a heal."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The command `gluster volume verify`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """The table of differences, shared by the window and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.replicas.model import ReplicaDifference
 from nasclustergui.subsystems.gluster.replicas.text import aspects_text, sources_text

@@ -1,7 +1,5 @@
 """Wait for the comparison that the nodes run after a heal."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The dialogs that start or schedule a verification, and that choose the source of a repair."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtWidgets import QCheckBox, QSpinBox, QWidget

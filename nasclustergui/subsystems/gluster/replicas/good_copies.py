@@ -1,7 +1,5 @@
 """Which bricks a volume cannot do without while its replicas differ."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from nasclustergui.subsystems.gluster.model import Volume

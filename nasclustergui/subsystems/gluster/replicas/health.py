@@ -1,7 +1,5 @@
 """The problems that a verification finds or has."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Resolution, Severity

@@ -1,7 +1,5 @@
 """The progress and findings of verifications. The field names are those of the nodes' reports."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Plan to start, pause, resume and schedule a verification, and to repair what it has found."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from urllib.parse import quote

@@ -1,7 +1,5 @@
 """The program that verifies replicas on the nodes (resources/verify), and its installation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.command import Command

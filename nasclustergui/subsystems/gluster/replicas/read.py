@@ -1,7 +1,5 @@
 """Read the reports that the verification stores on the nodes."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress

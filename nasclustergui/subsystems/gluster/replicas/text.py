@@ -1,7 +1,5 @@
 """Describe a verification and its findings, for the window and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_size, short_time

@@ -1,7 +1,5 @@
 """The Verify tab of a volume: the state of its verification, and the entries that differ."""
 
-from __future__ import annotations
-
 from functools import partial
 from urllib.parse import quote
 

@@ -1,7 +1,5 @@
 """The actions of the Snapshots tab. Its rows are volumes, schedules, snapshots and thin pools."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Keep a node from booting into a snapshot, which has the UUID and the label of its brick's file system."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 

@@ -1,7 +1,5 @@
 """Detect the storage below each brick. Gluster can only snapshot thin logical volumes and, since release 11, ZFS."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from nasclustergui.core.command import Result

@@ -1,7 +1,5 @@
 """The command `gluster snapshot`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Dialogs for creating, cloning and restoring snapshots, and for their limits."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from datetime import datetime

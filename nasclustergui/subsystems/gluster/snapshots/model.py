@@ -1,7 +1,5 @@
 """Data types for the snapshots of a pool."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

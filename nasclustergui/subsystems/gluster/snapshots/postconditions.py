@@ -1,7 +1,5 @@
 """The postconditions of snapshot plans: their checks with a description."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.i18n import _

@@ -3,8 +3,6 @@
 Based on GlusterFS 10.3. `info`, `list` and displaying the `config` take no lock; `status` does.
 """
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import CommandFailed, UnexpectedOutput
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Bring back the snapshot schedules that a backup lists. No I/O."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Snapshot schedules, and their status on the nodes where they are installed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

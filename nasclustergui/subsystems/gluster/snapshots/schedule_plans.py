@@ -1,7 +1,5 @@
 """Plans that install a snapshot schedule on the nodes and remove it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The shell script that takes scheduled snapshots on the nodes, and the systemd units that run it."""
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.i18n import N_, _

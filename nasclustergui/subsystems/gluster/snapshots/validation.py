@@ -1,7 +1,5 @@
 """Checks before a snapshot is created: its name, the limits, and the state of the bricks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

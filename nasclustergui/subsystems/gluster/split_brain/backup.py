@@ -1,7 +1,5 @@
 """Back up the copies that lose a split-brain resolution, on their own node and outside the bricks."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The precondition for resolving a split-brain."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Annotated, Any

@@ -1,7 +1,5 @@
 """The `gluster volume split-brain` commands."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Sequence
 from typing import Any

@@ -4,8 +4,6 @@ Values are passed as arguments or input, never inlined. The shell functions `han
 and `path_of` (its path in the volume) come from `GFID_PATH_SHELL_FUNCTIONS`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Describe the copies of an entry side by side, for display."""
 
-from __future__ import annotations
-
 import re
 import stat
 import time

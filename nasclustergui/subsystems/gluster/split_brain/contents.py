@@ -1,7 +1,5 @@
 """Compare the contents of copies on request: checksums, and the first difference between two copies."""
 
-from __future__ import annotations
-
 import codecs
 import difflib
 import re

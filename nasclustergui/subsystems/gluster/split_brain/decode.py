@@ -1,7 +1,5 @@
 """Decode a copy's `stat` output and GlusterFS extended attributes."""
 
-from __future__ import annotations
-
 import re
 import stat
 import struct

@@ -1,7 +1,5 @@
 """Verifies that a split-brain is resolved."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 

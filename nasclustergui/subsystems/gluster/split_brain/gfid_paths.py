@@ -1,7 +1,5 @@
 """Resolve GFIDs to paths in the volume, on a brick's node."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Entries in split-brain, whose copies each mark the others as outdated ("blame" them, in GlusterFS terms)."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

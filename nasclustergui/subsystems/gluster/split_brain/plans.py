@@ -1,7 +1,5 @@
 """The plan that resolves split-brain: back up the losing copies, select the source of each entry, then verify."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Sequence
 

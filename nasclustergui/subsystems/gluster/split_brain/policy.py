@@ -1,7 +1,5 @@
 """Decide which copy wins. This is done here, from the displayed copies, so that the result matches the preview."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 An item identifies an entry on a brick: "gfid:…" or its path in the volume.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

@@ -3,8 +3,6 @@
 The node runs one check at a time, ends it with the connection, and leaves a large heal alone (`nascluster_node`).
 """
 
-from __future__ import annotations
-
 import json
 import threading
 import time

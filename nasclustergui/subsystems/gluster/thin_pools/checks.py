@@ -1,7 +1,5 @@
 """The precondition for giving up a working brick."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The command `gluster thin-pool`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import asdict
 from functools import partial

@@ -1,7 +1,5 @@
 """Convert a brick to thin LVM on its own disk: wipe and format it, and heal the brick from the rest of its set."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The dialog that grows a thin pool."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QComboBox, QLineEdit, QWidget
 

@@ -1,7 +1,5 @@
 """The problems of thin pools. A brick's own free space does not show that its pool is filling up."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency

@@ -1,7 +1,5 @@
 """The usage of a thin pool, and the space into which it can grow."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

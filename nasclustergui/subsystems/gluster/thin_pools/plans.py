@@ -1,7 +1,5 @@
 """The plan that grows a thin pool."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.command import Command

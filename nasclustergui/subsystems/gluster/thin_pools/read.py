@@ -1,7 +1,5 @@
 """Read the thin pools below the bricks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What is wrong with TLS in a pool that requires it. Open connections hide a bad certificate until they end."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """Whether a node and a volume use TLS."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The steps that give a node its certificate and make it use TLS."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Read the nodes' TLS settings. It works while glusterd is stopped or not installed."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Iterable, Mapping
 from contextlib import suppress

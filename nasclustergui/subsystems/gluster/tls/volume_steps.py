@@ -1,7 +1,5 @@
 """The options with which a volume uses TLS. They take effect when its bricks start."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The actions of the Usage tab."""
 
-from __future__ import annotations
-
 from nasclustergui.core.actions import RowAction, unavailable_in_recordings
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.actions import ActionState, tab_action

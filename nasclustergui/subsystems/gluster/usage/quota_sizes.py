@@ -1,7 +1,5 @@
 """Read the sizes of directories from the bricks. While quotas are on, GlusterFS counts them all, limited or not."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

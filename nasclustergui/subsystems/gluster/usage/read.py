@@ -1,7 +1,5 @@
 """Scan one brick of each set on its node, and add up the results."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Estimate the space that only snapshots hold. LVM does not report it, since they share blocks with their origin."""
 
-from __future__ import annotations
-
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 
 

@@ -1,7 +1,5 @@
 """A GlusterFS volume as the target of usage scans."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
 from nasclustergui.core.usage import UsageTarget

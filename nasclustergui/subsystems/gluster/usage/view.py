@@ -1,7 +1,5 @@
 """The Usage tab of a volume."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import N_
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData

@@ -1,7 +1,5 @@
 """The checks behind `gluster.postconditions`. Each one queries GlusterFS again."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """`gluster volume list|show|status|create|add-brick|start|stop|delete`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The dialog for creating a volume: its name, type and disks."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSignalBlocker, Signal
 from PySide6.QtWidgets import QComboBox, QLineEdit, QSizePolicy, QWidget
 

@@ -1,7 +1,5 @@
 """The parsers of the `k3s` commands that run plans, and of those that prepare them."""
 
-from __future__ import annotations
-
 from nasclustergui.console.commands import CommandGroup, non_negative_int
 from nasclustergui.console.path_arguments import set_local_when
 from nasclustergui.core.i18n import _

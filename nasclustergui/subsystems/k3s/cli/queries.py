@@ -1,7 +1,5 @@
 """Handlers of the `k3s` commands that only read."""
 
-from __future__ import annotations
-
 import json
 from argparse import Namespace
 from collections.abc import Sequence

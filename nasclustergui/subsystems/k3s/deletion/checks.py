@@ -1,7 +1,5 @@
 """Verify that an object is gone."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _, join_sentences

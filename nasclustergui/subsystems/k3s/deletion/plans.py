@@ -1,7 +1,5 @@
 """Plan the deletion of an object."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.check_args import to_args

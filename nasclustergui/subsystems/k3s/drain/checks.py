@@ -1,7 +1,5 @@
 """The preconditions and postconditions of cordoning and draining a node."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Annotated
 

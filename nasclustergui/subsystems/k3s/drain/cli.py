@@ -1,7 +1,5 @@
 """Handlers of `k3s cordon`, `uncordon` and `drain`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The dialog that shows the fate of each pod before a node is drained."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox
 

@@ -1,7 +1,5 @@
 """Evict pods, and wait until a node is drained."""
 
-from __future__ import annotations
-
 import json
 import time
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Work out what a drain means for each pod. The eviction API itself protects nothing but disruption budgets."""
 
-from __future__ import annotations
-
 from collections import Counter
 from enum import StrEnum
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Plan cordoning and draining. `key` is the `ObjectRef.key` of the node."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 

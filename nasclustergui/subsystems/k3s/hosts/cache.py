@@ -1,7 +1,5 @@
 """Add what only the machines know to the state, without reading them at every poll."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from dataclasses import replace

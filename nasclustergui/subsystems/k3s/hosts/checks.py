@@ -1,7 +1,5 @@
 """Check and verify restarts of K3s."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.check import Check

@@ -1,7 +1,5 @@
 """Handlers of the `k3s` commands for certificates and snapshots."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

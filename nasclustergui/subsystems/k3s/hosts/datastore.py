@@ -1,7 +1,5 @@
 """Report a datastore whose files are gone, or that K3s has replaced with an empty one. The API shows neither."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency

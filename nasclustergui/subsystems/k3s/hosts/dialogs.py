@@ -1,7 +1,5 @@
 """The dialogs for certificates and snapshots. They need no state, so that they work while the API is down."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from PySide6.QtCore import QSize

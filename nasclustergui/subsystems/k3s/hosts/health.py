@@ -1,7 +1,5 @@
 """Warn before the certificates of K3s expire."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """How K3s is set up on the machines. It is read over SSH, so it is known even while the API is down."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Plan the renewal of certificates and snapshots of the datastore."""
 
-from __future__ import annotations
-
 import posixpath
 import time
 

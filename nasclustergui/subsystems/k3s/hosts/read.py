@@ -1,7 +1,5 @@
 """Read the units, settings and certificates of K3s on the machines."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace

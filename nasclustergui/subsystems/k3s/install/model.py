@@ -1,7 +1,5 @@
 """The facts from which an installation of K3s is planned."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from ipaddress import IPv4Interface
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """What K3s would do to a machine's network: the interface of the pod network, and the ports that pods take."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import ip_address
 

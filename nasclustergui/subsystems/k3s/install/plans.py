@@ -1,7 +1,5 @@
 """The steps that install K3s beside the cluster's other services."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from ipaddress import ip_address, ip_network

@@ -1,7 +1,5 @@
 """Read what could collide with K3s on a machine, and the token with which agents join."""
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import replace
 from functools import cache

@@ -1,7 +1,5 @@
 """Server-side apply for objects of any kind."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 from urllib.parse import quote
 

@@ -1,7 +1,5 @@
 """Find the ports of the nodes that an object starts to take when it is applied."""
 
-from __future__ import annotations
-
 from nasclustergui.subsystems.k3s.model import WORKLOAD_KINDS, Kind
 from nasclustergui.subsystems.k3s.parse import parse_redirected_ports
 from nasclustergui.subsystems.k3s.redaction import JsonObject

@@ -1,7 +1,5 @@
 """Handlers of `k3s diff` and `k3s apply`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Iterator, Sequence
 

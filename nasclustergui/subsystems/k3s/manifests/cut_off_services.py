@@ -1,7 +1,5 @@
 """Find the services that would select no pod after manifests are applied."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """The dialog that applies manifests, with a live dry run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from itertools import chain

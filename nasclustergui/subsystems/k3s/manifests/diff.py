@@ -1,7 +1,5 @@
 """Show objects and their differences without secret values."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from contextlib import suppress
 from typing import Any

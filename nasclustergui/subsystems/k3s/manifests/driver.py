@@ -3,8 +3,6 @@
 kubectl itself would also adopt the fields of an earlier client-side apply, and so remove more than the diff has shown.
 """
 
-from __future__ import annotations
-
 import json
 
 from nasclustergui.core.command import Command, Result

@@ -1,7 +1,5 @@
 """Read the manifest files that the user names."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Read YAML as kubectl does. Unlike in PyYAML, `22:22` and dates are text, and `y`, `0o600` and `1e8` are not."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any

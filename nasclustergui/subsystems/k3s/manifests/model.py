@@ -1,7 +1,5 @@
 """Manifests, and what applying them would change."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Turn YAML and JSON files into manifests."""
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64encode

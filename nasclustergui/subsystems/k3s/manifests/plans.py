@@ -1,7 +1,5 @@
 """Plan the application of manifests from their dry run."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator, Sequence
 

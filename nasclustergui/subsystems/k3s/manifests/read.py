@@ -1,7 +1,5 @@
 """Find out with a server-side dry run what applying manifests would change."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Trace the API server's objections back to the lines of a manifest."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any

@@ -1,7 +1,5 @@
 """The K3s page. Every window imports this module, so the page itself is imported only for a cluster with K3s."""
 
-from __future__ import annotations
-
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from nasclustergui.ui.jobs.background_reader import BackgroundReader

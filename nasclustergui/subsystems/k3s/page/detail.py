@@ -1,7 +1,5 @@
 """The detail page of an object: its summary, its logs and its YAML."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QCheckBox
 
 from nasclustergui.core.errors import NasError

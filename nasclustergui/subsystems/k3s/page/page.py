@@ -1,7 +1,5 @@
 """The K3s page: workloads with their pods, nodes, network, volume claims, configuration and events."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Build the rows of a K3s table, reusing those of the objects that have not changed."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

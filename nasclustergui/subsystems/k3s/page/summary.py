@@ -1,7 +1,5 @@
 """The summary of an object: why it is not healthy, its facts and its events."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.i18n import _, summarize_names

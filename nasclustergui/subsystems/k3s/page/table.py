@@ -1,7 +1,5 @@
 """One tab of the K3s page."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The steps that delete a lost Kubernetes node and let the machine join in its place."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Read the lost node's object, the machine, and what it needs to join."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 from nasclustergui.core.command import Command, Secret

@@ -1,7 +1,5 @@
 """Read the settings that a joining node must share with a surviving one."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

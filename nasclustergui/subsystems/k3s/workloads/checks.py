@@ -1,7 +1,5 @@
 """The postconditions of changes to workloads."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _

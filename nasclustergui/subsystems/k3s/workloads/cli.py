@@ -1,7 +1,5 @@
 """Handlers of the `k3s` commands for workloads."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Collection
 

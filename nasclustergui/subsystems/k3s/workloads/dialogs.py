@@ -1,7 +1,5 @@
 """The dialogs that scale a workload, change its image and roll it back."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QComboBox, QLineEdit, QSpinBox
 

@@ -1,7 +1,5 @@
 """A workload's revisions, for the rollback dialog and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import ObjectRef

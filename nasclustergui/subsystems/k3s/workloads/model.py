@@ -1,7 +1,5 @@
 """The revisions of a workload."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.subsystems.k3s.model import Kind, ObjectRef

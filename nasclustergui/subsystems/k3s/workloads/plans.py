@@ -1,7 +1,5 @@
 """Plan changes to workloads. `key` is the `ObjectRef.key` of the workload."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Read the revisions of a workload."""
 
-from __future__ import annotations
-
 from nasclustergui.core.job import Job
 from nasclustergui.remote.kubernetes.client import KubernetesClient
 from nasclustergui.subsystems.k3s.model import Kind, ObjectRef, Workload

@@ -1,7 +1,5 @@
 """Judge the progress of a rollout by the workload's pods."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, join_sentences

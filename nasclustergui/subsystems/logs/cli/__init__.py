@@ -1,7 +1,5 @@
 """The argument parsers of the `logs` commands. To read the nodes' own logs, use `node logs`."""
 
-from __future__ import annotations
-
 import argparse
 
 from nasclustergui.console.commands import CommandGroup, add_common_options, non_negative_int

@@ -1,7 +1,5 @@
 """The `node logs` command."""
 
-from __future__ import annotations
-
 import re
 from argparse import Namespace
 from collections.abc import Callable

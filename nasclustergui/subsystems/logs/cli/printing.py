@@ -1,7 +1,5 @@
 """Print the entries that the log commands follow."""
 
-from __future__ import annotations
-
 import json
 import time
 from argparse import Namespace

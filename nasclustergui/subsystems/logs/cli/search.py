@@ -1,7 +1,5 @@
 """The `logs search` command."""
 
-from __future__ import annotations
-
 import re
 import time
 from argparse import Namespace

@@ -1,7 +1,5 @@
 """The commands `logs collect`, `logs promtail` and `logs stop-collecting`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

@@ -1,7 +1,5 @@
 """The state of log collection on each node, and the configuration files it needs."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterable, Sequence

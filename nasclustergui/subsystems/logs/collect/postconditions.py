@@ -1,7 +1,5 @@
 """Postconditions of the steps that set up or remove log collection."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.postcondition import Postcondition, command_succeeds

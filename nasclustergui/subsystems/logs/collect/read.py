@@ -1,7 +1,5 @@
 """Read the log collection setup from the nodes."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.errors import NasError

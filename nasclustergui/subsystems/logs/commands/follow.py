@@ -19,8 +19,6 @@ Rate limits: see `MAX_JOURNAL_RATE`, which goes by the journal's timestamps, and
 newest bytes. When its input is closed, the script stops its child processes and exits.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 from typing import NamedTuple

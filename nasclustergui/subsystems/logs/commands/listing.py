@@ -1,7 +1,5 @@
 """A shell script that lists a node's logs, checks which are readable and reads the node's clock."""
 
-from __future__ import annotations
-
 from ipaddress import ip_address
 
 from nasclustergui.core.clock import wall_time

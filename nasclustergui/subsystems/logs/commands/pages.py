@@ -1,7 +1,5 @@
 """Commands that read a log backwards, one page at a time."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

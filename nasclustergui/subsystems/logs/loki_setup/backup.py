@@ -1,7 +1,5 @@
 """Save and restore Loki and Alloy. Logs on a data disk are kept."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job

@@ -1,7 +1,5 @@
 """The commands `logs setup-loki` and `logs remove-loki`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 from functools import partial

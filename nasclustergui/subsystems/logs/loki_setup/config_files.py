@@ -1,7 +1,5 @@
 """The configuration files and systemd units of Loki and Alloy."""
 
-from __future__ import annotations
-
 import json
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Set up Alloy on a node that joins the cluster, and remove it from one that leaves."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The desired and the observed setup of Loki and Alloy."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

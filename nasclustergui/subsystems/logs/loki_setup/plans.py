@@ -1,7 +1,5 @@
 """Plans that set up and remove Loki and Alloy."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Read the setup of Loki and Alloy from the nodes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

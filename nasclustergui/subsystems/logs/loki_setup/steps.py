@@ -1,7 +1,5 @@
 """The steps that install, configure and remove Loki and Alloy on one node."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import replace

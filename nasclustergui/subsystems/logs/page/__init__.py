@@ -1,7 +1,5 @@
 """The Logs page."""
 
-from __future__ import annotations
-
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.logs.page.page import LogsPage
 from nasclustergui.subsystems.logs.read.loki import loki_of_profile

@@ -1,7 +1,5 @@
 """A drop-down list in which several items can be selected."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from PySide6.QtCore import QSignalBlocker, Signal

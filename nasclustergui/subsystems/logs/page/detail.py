@@ -1,7 +1,5 @@
 """The detail pane for one entry: its full text and all its journal fields."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

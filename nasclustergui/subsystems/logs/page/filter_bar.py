@@ -1,7 +1,5 @@
 """The filters of the Logs page: nodes, sources, time range, severity, unit and text."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Callable, Iterable, Mapping

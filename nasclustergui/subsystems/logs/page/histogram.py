@@ -1,7 +1,5 @@
 """A histogram of entries over time, stacked by severity. Clicking a bar jumps to its time."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The Qt model of the timeline entries that pass the filter."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Iterable
 

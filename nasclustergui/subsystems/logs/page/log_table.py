@@ -1,7 +1,5 @@
 """The log table. It paints only the visible rows, and follows the end until the user scrolls up."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator
 from typing import cast

@@ -1,7 +1,5 @@
 """The Loki query bar: a label selector and the editable LogQL query built from it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from PySide6.QtCore import Signal

@@ -1,7 +1,5 @@
 """The Logs page: live entries of the selected nodes and sources, merged by time."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from functools import partial

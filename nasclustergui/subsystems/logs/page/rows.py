@@ -1,7 +1,5 @@
 """The cells of a log table row."""
 
-from __future__ import annotations
-
 import time
 
 from nasclustergui.core.i18n import _

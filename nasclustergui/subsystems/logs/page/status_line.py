@@ -1,7 +1,5 @@
 """The texts of the Logs page's status line and problem list."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Fetch the logs of a time range from the nodes, for a recording."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Parse GlusterFS and syslog files into entries, including entries that span several lines."""
 
-from __future__ import annotations
-
 import calendar
 import re
 import time

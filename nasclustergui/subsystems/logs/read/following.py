@@ -5,8 +5,6 @@ fragment of one, "!" a number of skipped lines, ">" or "<" a file position, "." 
 a poll of the files.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable

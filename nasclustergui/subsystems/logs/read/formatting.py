@@ -1,7 +1,5 @@
 """Format log entries as text and JSON."""
 
-from __future__ import annotations
-
 import time
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Parse journal entries as written by `journalctl -o json` (see systemd.io/JOURNAL_EXPORT_FORMATS)."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

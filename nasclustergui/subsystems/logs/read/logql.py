@@ -1,7 +1,5 @@
 """Build LogQL queries for Loki from the selected filters."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterable

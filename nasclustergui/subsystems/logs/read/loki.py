@@ -1,7 +1,5 @@
 """Read logs from the cluster's Loki: those of an offline node, or the results of a LogQL query."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable, Mapping

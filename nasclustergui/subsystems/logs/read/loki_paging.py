@@ -1,7 +1,5 @@
 """Read a time range from Loki in chunks, without losing lines at their boundaries."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import StrEnum
 from typing import NamedTuple

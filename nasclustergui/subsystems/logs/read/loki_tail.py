@@ -1,7 +1,5 @@
 """Follow a Loki query. All times are nanoseconds since the epoch."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Explanations of GlusterFS message IDs. The numbers come from its `*-messages.h` files and are never reused."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _

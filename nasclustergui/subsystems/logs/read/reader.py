@@ -1,7 +1,5 @@
 """List a node's logs and read them backwards, page by page."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial

@@ -3,8 +3,6 @@
 Each node has a stream "logs NODE" with one item per entry, timed by the clock of the recording workstation.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import dataclass

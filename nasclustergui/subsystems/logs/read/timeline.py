@@ -1,7 +1,5 @@
 """Merge the entries of several sources into one bounded, gap-free sequence ordered by time."""
 
-from __future__ import annotations
-
 import itertools
 import re
 from bisect import bisect_left

@@ -3,8 +3,6 @@
 Secret URLs and tokens appear as references (see `webhooks`), which receivers.sh replaces on the node.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.subsystems.monitoring.alerts import causes, webhooks

@@ -1,7 +1,5 @@
 """The annotations from which `message_templates` composes a notification. They are templates of Prometheus."""
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.i18n import _

@@ -4,8 +4,6 @@ Prometheus records each possible answer whose condition holds, with its text as 
 An alert's annotations quote the one with the lowest value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

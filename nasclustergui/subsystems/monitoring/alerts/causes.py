@@ -3,8 +3,6 @@
 See "Notifications" in docs/design/monitoring.md. A rule that is *frozen* neither starts nor resolves.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 

@@ -3,8 +3,6 @@
 With it, notifications go out even while the application is closed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache, lru_cache
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """The alert rules for failover volumes. See resources/failover/nascluster_volume/status.py for their metrics."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

@@ -15,8 +15,6 @@ A silence names problems by prefixes of their keys:
     share/failover-pool/space       Ceph has too little room for the failover volumes
 """
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.events import Severity

@@ -4,8 +4,6 @@ They contain no words, so they suit every language. resources/monitoring/teams_r
 An alert without these annotations, as from an administrator's own rules file, is shown with its name and summary.
 """
 
-from __future__ import annotations
-
 import re
 from urllib.parse import quote, urlencode
 

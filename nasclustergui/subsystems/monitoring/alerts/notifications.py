@@ -1,7 +1,5 @@
 """Check whether firing alerts reach Alertmanager, and whether its notifications reach the receivers."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Mapping

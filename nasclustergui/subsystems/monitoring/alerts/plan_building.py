@@ -4,8 +4,6 @@ The central node runs Alertmanager and the Prometheus that federates the others.
 application.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from nasclustergui.core.events import Severity

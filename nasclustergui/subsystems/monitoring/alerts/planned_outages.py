@@ -4,8 +4,6 @@ Unlike the application's other silences, these are only in Alertmanager: the clu
 and the status must keep showing what does not work. They cover the rules about availability, and none about data.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """The services that a named receiver can notify: their names, their fields, and the validation of their settings."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

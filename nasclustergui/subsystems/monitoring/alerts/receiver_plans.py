@@ -1,7 +1,5 @@
 """Plans that add, change and remove one receiver, and copy the receivers' secrets between nodes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound

@@ -3,8 +3,6 @@
 Steps with the driver "nodes" are plain commands that run on a node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 

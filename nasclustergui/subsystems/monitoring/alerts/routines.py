@@ -3,8 +3,6 @@
 They have the label `routine`, by which they reach no other receiver, no silence and no page of the application.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

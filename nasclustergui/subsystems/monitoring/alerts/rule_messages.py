@@ -1,7 +1,5 @@
 """What the notifications of each built-in rule say. A placeholder is filled in with the alert's label of that name."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _

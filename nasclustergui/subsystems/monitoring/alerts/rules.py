@@ -1,7 +1,5 @@
 """The built-in alert rules, and rule evaluation on current and past values."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Iterator, Mapping
 from functools import partial

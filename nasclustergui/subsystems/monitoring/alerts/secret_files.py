@@ -3,8 +3,6 @@
 They are read only while the step runs, so no plan, audit log or recording contains them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum

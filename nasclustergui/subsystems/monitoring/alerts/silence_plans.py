@@ -1,7 +1,5 @@
 """Plans that add and end silences and acknowledgements."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Keep a copy of the receivers' secrets on a second node, so that alerts survive the loss of the central one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import partial

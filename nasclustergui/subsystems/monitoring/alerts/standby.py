@@ -1,7 +1,5 @@
 """What the setup adds for a standby node, which evaluates the rules and runs Alertmanager like the central node."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.errors import InvalidInput

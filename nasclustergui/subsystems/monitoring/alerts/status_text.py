@@ -1,7 +1,5 @@
 """Describe alerts, rule conditions and rule previews as text."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from nasclustergui.core.clock import wall_time

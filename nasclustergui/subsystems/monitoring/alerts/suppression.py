@@ -1,7 +1,5 @@
 """Decide whether a problem's notifications are suppressed by a silence or an acknowledgement."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Problem

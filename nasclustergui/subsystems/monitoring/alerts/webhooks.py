@@ -5,8 +5,6 @@ the host and ends with the name of the file on that node: https://hooks.example.
 Tokens are stored and referred to in the same way.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from hashlib import sha256

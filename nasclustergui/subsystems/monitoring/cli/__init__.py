@@ -1,7 +1,5 @@
 """The parser of the `monitoring` commands. Keep imports light: it is built at every start of the command line."""
 
-from __future__ import annotations
-
 import argparse
 import re
 from functools import partial

@@ -1,7 +1,5 @@
 """The parsers of the `monitoring grafana` commands."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.console.commands import CommandGroup

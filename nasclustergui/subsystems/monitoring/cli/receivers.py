@@ -1,7 +1,5 @@
 """Handlers of the `monitoring receiver` commands for named receivers."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

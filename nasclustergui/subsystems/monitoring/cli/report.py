@@ -1,7 +1,5 @@
 """Handlers of `monitoring report` and `monitoring heartbeat`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

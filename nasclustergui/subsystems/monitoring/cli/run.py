@@ -1,7 +1,5 @@
 """Handlers of the `monitoring` commands."""
 
-from __future__ import annotations
-
 import math
 from argparse import Namespace
 from collections.abc import Callable, Mapping

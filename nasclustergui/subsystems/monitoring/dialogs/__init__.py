@@ -1,7 +1,5 @@
 """Monitoring dialogs. Each one produces a plan."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile

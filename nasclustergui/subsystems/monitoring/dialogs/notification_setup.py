@@ -1,7 +1,5 @@
 """The checklist that leads through everything that email and webhook notifications need."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from PySide6.QtCore import QSize, Signal

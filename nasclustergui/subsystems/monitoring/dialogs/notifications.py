@@ -1,7 +1,5 @@
 """Dialogs for silences and for email and webhook receivers."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QDateTime, QSize
 from PySide6.QtWidgets import QCheckBox, QDateTimeEdit, QLineEdit, QWidget
 

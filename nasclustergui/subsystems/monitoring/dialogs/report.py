@@ -1,7 +1,5 @@
 """The dialogs for the weekly report and the heartbeat URL."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QLineEdit, QPlainTextEdit
 

@@ -1,7 +1,5 @@
 """The dialog for creating and editing an alert rule."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The dialog for setting up Prometheus."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QLineEdit, QSpinBox
 

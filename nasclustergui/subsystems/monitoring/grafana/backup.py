@@ -1,7 +1,5 @@
 """Save and restore Grafana with its database, which holds the users and their own dashboards."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _

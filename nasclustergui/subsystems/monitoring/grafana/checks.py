@@ -1,7 +1,5 @@
 """Checks of the steps that log in to Grafana."""
 
-from __future__ import annotations
-
 import json
 from abc import abstractmethod
 from dataclasses import dataclass

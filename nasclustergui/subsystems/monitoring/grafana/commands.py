@@ -1,7 +1,5 @@
 """The commands that need a password or token. `driver` asks for it when they run, so no plan holds one."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.profile import ServerProfile
 from nasclustergui.subsystems.monitoring.grafana.model import CONFIG_FOLDER, UNIT

@@ -3,8 +3,6 @@
 See https://grafana.com/docs/grafana/latest/administration/provisioning/
 """
 
-from __future__ import annotations
-
 import json
 from hashlib import sha256
 

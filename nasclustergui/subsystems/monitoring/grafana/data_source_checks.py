@@ -1,7 +1,5 @@
 """How a setup verifies Grafana's data sources, and what it says about those that it cannot verify."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 from urllib.parse import urlsplit

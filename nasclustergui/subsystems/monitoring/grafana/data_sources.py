@@ -1,7 +1,5 @@
 """Find the URLs at which Grafana reaches Prometheus and Loki."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from urllib.parse import urlsplit
 

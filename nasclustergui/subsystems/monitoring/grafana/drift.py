@@ -1,7 +1,5 @@
 """Report a Grafana that is stopped or out of date, or whose package can start a second one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.drift import Drift

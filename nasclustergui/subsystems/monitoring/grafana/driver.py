@@ -3,8 +3,6 @@
 See https://grafana.com/docs/grafana/v11.6/developers/http_api/
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager

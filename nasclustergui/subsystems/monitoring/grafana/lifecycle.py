@@ -1,7 +1,5 @@
 """Warn before Grafana's node leaves the cluster."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Severity

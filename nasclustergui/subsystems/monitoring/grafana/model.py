@@ -1,7 +1,5 @@
 """The desired and the observed setup of Grafana."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from nasclustergui.core.errors import NasError

@@ -1,7 +1,5 @@
 """Plans that set up and remove Grafana, and push the dashboards to an existing one."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import replace

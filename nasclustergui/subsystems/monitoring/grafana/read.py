@@ -1,7 +1,5 @@
 """Read the setup of Grafana from the nodes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The Metrics page: charts, scrape targets, PromQL queries and components."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

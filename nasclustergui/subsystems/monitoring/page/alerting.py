@@ -1,7 +1,5 @@
 """The tabs that configure alerting: rules, silences and receivers. The Alerts page shows them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.core.errors import NasError, ServiceDown

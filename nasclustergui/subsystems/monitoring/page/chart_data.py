@@ -1,7 +1,5 @@
 """Chart data: loaded once from the history, then extended with live samples."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple, Protocol

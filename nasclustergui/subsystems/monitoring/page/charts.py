@@ -4,8 +4,6 @@ The first group of charts shows node metrics such as "cpu_percent". The others c
 contain a dot, such as "gluster.used".
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping, Sequence
 from functools import partial

@@ -3,8 +3,6 @@
 A `Flow` opens the dialogs of such actions and passes on the plans that they produce.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtWidgets import QWidget

@@ -1,7 +1,5 @@
 """The Live tab: the nodes' samples of each second, in plots with a shared time axis. It needs no Prometheus."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

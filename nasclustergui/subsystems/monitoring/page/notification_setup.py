@@ -1,7 +1,5 @@
 """Keep the checklist for notifications up to date while its plans run."""
 
-from __future__ import annotations
-
 import inspect
 
 from PySide6.QtCore import QObject, Signal

@@ -1,7 +1,5 @@
 """The Query tab, for running PromQL queries."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """The Receivers tab: who is notified of which alerts."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from typing import Any

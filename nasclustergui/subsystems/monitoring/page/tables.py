@@ -1,7 +1,5 @@
 """The page's tables: components, scrape targets, rules and silences."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from functools import partial

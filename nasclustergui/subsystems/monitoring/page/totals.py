@@ -1,7 +1,5 @@
 """Four cards with cluster totals: current usage, the trend of the last hour, and the disk space forecast."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Check that Prometheus has loaded the rules for the report and the heartbeat."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Annotated, Any
 

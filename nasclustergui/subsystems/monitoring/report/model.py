@@ -1,7 +1,5 @@
 """The outline of the weekly report, and a report that has been filled in from it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from enum import Enum, StrEnum, auto
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Put the weekly report together: the three answers, which follow from its lines, and then its sections."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Plans that turn the weekly report on or off, send it now, and set the heartbeat URL."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

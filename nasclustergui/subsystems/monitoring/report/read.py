@@ -1,7 +1,5 @@
 """Fill in the report on the workstation, with the queries that Prometheus runs for the mail."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections import defaultdict

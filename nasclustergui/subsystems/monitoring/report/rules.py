@@ -1,7 +1,5 @@
 """The rules file that makes Prometheus raise the routine alerts."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.subsystems.monitoring.alerts.config_files import dump_yaml

@@ -1,7 +1,5 @@
 """The sections of the weekly report: each sentence, with the query that decides whether it appears."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Steps that load the rules for the report and the heartbeat, and that raise their alerts at once."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import replace

@@ -4,8 +4,6 @@ See https://prometheus.io/docs/prometheus/2.42/configuration/template_reference/
 none can become part of the template.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator
 from operator import attrgetter

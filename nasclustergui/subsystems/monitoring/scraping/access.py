@@ -1,7 +1,5 @@
 """Restrict the managed Prometheus servers to the cluster's nodes, with systemd's IP filter."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Install the service exporter (resources/monitoring/exporter.py) on a node."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

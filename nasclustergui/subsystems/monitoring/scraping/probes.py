@@ -1,7 +1,5 @@
 """Install the probes on the nodes, so that Prometheus alerts on them while the application is closed."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Sequence
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Read the `ScrapingFacts` of a node, as part of the script that reads its monitoring components."""
 
-from __future__ import annotations
-
 import shlex
 
 from nasclustergui.core.command import Result

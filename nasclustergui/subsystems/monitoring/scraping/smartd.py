@@ -3,8 +3,6 @@
 The node's own smartd is left alone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """The parser of the `scaling` commands."""
 
-from __future__ import annotations
-
 import argparse
 
 from nasclustergui.console.commands import (

@@ -1,7 +1,5 @@
 """Handlers of the `scaling` commands."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 

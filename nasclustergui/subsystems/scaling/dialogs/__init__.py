@@ -1,7 +1,5 @@
 """The dialog for creating and editing a scaling policy."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from dataclasses import replace

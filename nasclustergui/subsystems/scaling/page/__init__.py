@@ -1,7 +1,5 @@
 """The Scaling tab of the Docker Swarm page: policies, their decisions, and the engines that apply them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtGui import QResizeEvent

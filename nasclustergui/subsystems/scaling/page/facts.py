@@ -1,7 +1,5 @@
 """The facts on the detail pages of a policy and of its service."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_duration
 from nasclustergui.subsystems.scaling import columns

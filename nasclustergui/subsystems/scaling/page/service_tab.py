@@ -1,7 +1,5 @@
 """The Scaling tab of a service's detail page: its policy and the decisions about it."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.scaling import columns

@@ -1,7 +1,5 @@
 """The tables of policies, decisions and engines."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The steps that keep users from reading, in their recycle bins, the files of folders that were closed to them."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Which restricted shares still give rights to “other”, as those of earlier releases do."""
 
-from __future__ import annotations
-
 import re
 import stat
 

@@ -1,7 +1,5 @@
 """What a plan says about who gains access."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.access.changes import added_grants, gain_consequences

@@ -1,7 +1,5 @@
 """All grants to the files of shares and exports, by any route."""
 
-from __future__ import annotations
-
 import stat
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Report the ways around a share's restriction, and sessions that outlast their account."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The accounts on the nodes that reach restricted shares through the common group, in which adduser puts them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Plan to take all rights for “other” from a share's files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """The state as a plan would leave it, as far as access is concerned."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The ways into a volume: whom each share, export and native mount admits, before folder permissions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The commands `share adopt` and `share nfs adopt`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

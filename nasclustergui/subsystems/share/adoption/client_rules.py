@@ -1,7 +1,5 @@
 """Turn the ordered client rules of another NFS configuration into an export with the same access."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable
 from dataclasses import replace

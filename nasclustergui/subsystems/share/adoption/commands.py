@@ -1,7 +1,5 @@
 """The commands that inspect Samba's files."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from nasclustergui.core.command import Command

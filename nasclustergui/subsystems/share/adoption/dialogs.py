@@ -1,7 +1,5 @@
 """The dialogs that adopt a share or the NFS exports."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QCheckBox
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Translate the configuration of NFS-Ganesha, as ganesha-export-config(8) describes it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Translate /etc/exports, as exports(5) describes it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import replace

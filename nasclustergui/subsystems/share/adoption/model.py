@@ -1,7 +1,5 @@
 """What was configured by hand on the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

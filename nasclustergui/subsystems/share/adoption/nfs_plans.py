@@ -1,7 +1,5 @@
 """Plan to take over the exports of another NFS server. A node can run only one, so all exports move at once."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Read the configuration files of Samba and of the NFS servers. Nothing is changed."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Comment out a share in smb.conf and in the files that it includes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

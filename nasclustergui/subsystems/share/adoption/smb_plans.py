@@ -1,7 +1,5 @@
 """Plan to move a share from smb.conf into Samba's clustered registry."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

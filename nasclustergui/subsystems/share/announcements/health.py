@@ -1,7 +1,5 @@
 """The problem of nodes that cannot announce the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import IPv4Address
 

@@ -1,7 +1,5 @@
 """Whether the cluster is announced, and what is needed to set that up."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

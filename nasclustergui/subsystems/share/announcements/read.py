@@ -1,7 +1,5 @@
 """Read on which nodes the announcements work."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.errors import NasError

@@ -1,7 +1,5 @@
 """The steps that set up and remove the announcements. All are safe to repeat."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

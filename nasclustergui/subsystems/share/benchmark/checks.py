@@ -1,7 +1,5 @@
 """The precondition of a share benchmark."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.check import Check

@@ -1,7 +1,5 @@
 """The command `share benchmark`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

@@ -4,8 +4,6 @@ It runs as a transient systemd service with a time limit. systemd removes the te
 if the connection is lost.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Mapping

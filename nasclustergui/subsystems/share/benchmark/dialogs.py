@@ -1,7 +1,5 @@
 """The dialog that starts the benchmark of a share."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QSpinBox
 

@@ -1,7 +1,5 @@
 """Follow the benchmark on a node, and make its rates the job's result."""
 
-from __future__ import annotations
-
 import json
 from typing import cast
 

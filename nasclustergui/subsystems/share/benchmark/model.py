@@ -1,7 +1,5 @@
 """The settings and the workloads of a share benchmark."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Plan the benchmark of a share."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from dataclasses import replace

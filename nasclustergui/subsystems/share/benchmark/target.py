@@ -1,7 +1,5 @@
 """Decide where and how a share is measured, or refuse it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The results of a share benchmark as text."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_byte_rate, format_count, format_decimal
 from nasclustergui.subsystems.share.benchmark.model import ProtocolRates, ShareWorkload

@@ -1,7 +1,5 @@
 """What a node needs for the change log."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.machines.programs.catalog import CHANGE_COLLECTOR

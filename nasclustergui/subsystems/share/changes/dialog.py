@@ -1,7 +1,5 @@
 """The dialog that shows who has changed the files of a share."""
 
-from __future__ import annotations
-
 import posixpath
 
 from PySide6.QtCore import QSize, Qt, QTimer, Signal

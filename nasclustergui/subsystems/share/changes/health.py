@@ -1,7 +1,5 @@
 """Report the nodes on which the change log does not work."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """The entries of the change log, a search in it, and its state on a node."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Samba's parameters for the change log. docs/design/change-log.md explains them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Search the change log on all nodes. Each filters its own entries and its copies of the others'."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from dataclasses import asdict, replace

@@ -1,7 +1,5 @@
 """Store a share's changes in a recording, and play them back. Only the demo has them: they name people's files."""
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Say why a share has no change log, and how it gets one."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable
 from functools import partial

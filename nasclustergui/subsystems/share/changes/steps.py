@@ -1,7 +1,5 @@
 """The steps that set up the change log on the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The texts and columns of the change log, for the window and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import exact_time, format_count, format_day_and_time

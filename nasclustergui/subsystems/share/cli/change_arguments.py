@@ -1,7 +1,5 @@
 """The arguments of the command `share changes`."""
 
-from __future__ import annotations
-
 from nasclustergui.console.commands import CommandGroup, non_negative_int
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.changes.model import DEFAULT_LIMIT, ChangeKind

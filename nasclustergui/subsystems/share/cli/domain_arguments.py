@@ -1,7 +1,5 @@
 """The arguments of `share domain`."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser
 
 from nasclustergui.console.commands import CommandGroup

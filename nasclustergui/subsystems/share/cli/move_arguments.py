@@ -1,7 +1,5 @@
 """The arguments of the commands that move a share."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.console.commands import CommandGroup

@@ -1,7 +1,5 @@
 """The arguments of the `share nfs` commands."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The arguments of the `share permissions` commands."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser, ArgumentTypeError, BooleanOptionalAction
 from functools import partial
 

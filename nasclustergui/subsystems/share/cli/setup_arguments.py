@@ -1,7 +1,5 @@
 """The arguments of `share setup` and `share teardown`."""
 
-from __future__ import annotations
-
 from nasclustergui.console.commands import CommandGroup
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.cli.domain_arguments import add_join_options

@@ -1,7 +1,5 @@
 """The arguments of the commands for SMB shares, users, sessions and addresses."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser, BooleanOptionalAction
 from functools import partial
 

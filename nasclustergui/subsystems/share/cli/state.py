@@ -1,7 +1,5 @@
 """Read the state for a command."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

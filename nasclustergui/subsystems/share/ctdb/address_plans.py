@@ -1,7 +1,5 @@
 """Plan to add and remove the floating addresses of SMB and NFS."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The commands for CTDB's nodes and addresses."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The share nodes as table columns and as JSON data."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

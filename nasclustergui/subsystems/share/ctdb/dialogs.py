@@ -1,7 +1,5 @@
 """The dialogs that move and change floating addresses."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QLineEdit
 

@@ -1,7 +1,5 @@
 """The problems of CTDB and of single share nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations
 

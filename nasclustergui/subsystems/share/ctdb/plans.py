@@ -1,7 +1,5 @@
 """Plan to move a floating address, or to return a node to service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Read the addresses that CTDB has on each node."""
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The table of share nodes with CTDB's health and the floating addresses."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.object_status import member_path

@@ -1,7 +1,5 @@
 """The domain's actions, which are on the People page."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.actions import RowAction, dialogs_in

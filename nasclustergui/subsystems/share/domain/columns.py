@@ -1,7 +1,5 @@
 """The columns and texts of the domain's status and accounts, for the window and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.probes import ProbeOutcome
 from nasclustergui.core.units import DASH, NBSP

@@ -1,7 +1,5 @@
 """The commands that talk to a domain."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """What joining and leaving a domain mean for clients."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """Name the cause of a failed domain probe."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from nasclustergui.core.events import Problem, Severity

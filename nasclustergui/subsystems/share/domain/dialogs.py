@@ -1,7 +1,5 @@
 """The dialogs that join and leave a domain."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtCore import QSize

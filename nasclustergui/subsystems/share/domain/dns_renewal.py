@@ -1,7 +1,5 @@
 """The timer that renews the cluster's DNS records, which a Windows server with scavenging would otherwise delete."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The probes of a domain member, which belong to the endpoint of each of its shares."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Explain why the domain has refused a step."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed
 from nasclustergui.core.i18n import _

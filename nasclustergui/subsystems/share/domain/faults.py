@@ -1,7 +1,5 @@
 """Why a node cannot use a domain: DNS, the controllers, their ports, the clock or nsswitch.conf. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import StrEnum
 from typing import NamedTuple

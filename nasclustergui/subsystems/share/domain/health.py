@@ -1,7 +1,5 @@
 """The problems in the configuration of a domain's members."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """The fields for a domain administrator's login."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QLineEdit
 
 from nasclustergui.core.command import Secret

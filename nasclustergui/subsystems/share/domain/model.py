@@ -1,7 +1,5 @@
 """What the user asks of a domain join, and what the nodes know about the domain."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

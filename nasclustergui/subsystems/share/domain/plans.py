@@ -1,7 +1,5 @@
 """Plan to join or leave a domain, or to update its DNS. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

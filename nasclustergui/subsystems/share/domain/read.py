@@ -1,7 +1,5 @@
 """Locate a domain from the nodes, and search its accounts. Nothing is changed."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable

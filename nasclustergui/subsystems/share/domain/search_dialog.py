@@ -1,7 +1,5 @@
 """Search the domain's users and groups from a form that asks for one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from PySide6.QtCore import QSize, QTimer, Signal

@@ -1,7 +1,5 @@
 """The parameters of smb.conf that make Samba a domain member, and its ID mapping. No I/O."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

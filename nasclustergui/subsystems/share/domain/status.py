@@ -1,7 +1,5 @@
 """Check the membership on every node, on request."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import partial

@@ -1,7 +1,5 @@
 """The dialog that checks the domain membership on every node."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 
 from nasclustergui.core.errors import NasError

@@ -1,7 +1,5 @@
 """The steps that create and delete the computer account, and that make a node a member or a standalone server."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

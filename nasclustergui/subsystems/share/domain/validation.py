@@ -1,7 +1,5 @@
 """Check the input of the domain's plans. All raise InvalidInput."""
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.errors import InvalidInput

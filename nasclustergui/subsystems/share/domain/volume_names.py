@@ -3,8 +3,6 @@
 The server's name can lead to any node, and Kerberos needs a name that belongs to the computer account.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

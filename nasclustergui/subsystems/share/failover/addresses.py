@@ -1,7 +1,5 @@
 """The floating address that a failover volume follows."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

@@ -1,7 +1,5 @@
 """The postconditions of the plans for failover volumes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import partial
 from typing import Annotated

@@ -1,7 +1,5 @@
 """What a failover volume promises, and what to expect of it on these machines."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from nasclustergui.core.events import Severity

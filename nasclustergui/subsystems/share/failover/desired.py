@@ -1,7 +1,5 @@
 """What every CTDB member must have for the failover volumes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The dialogs that create, grow, move and delete a failover volume."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QWidget
 

@@ -1,7 +1,5 @@
 """What decides whether a node can hold failover volumes, and how much Ceph can store."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

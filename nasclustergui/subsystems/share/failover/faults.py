@@ -1,7 +1,5 @@
 """Why a failover volume is not served, and why a node could not take it over."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.share.failover.model import AgentPhase, FailoverVolume, VolumeAgent, agent_unit

@@ -1,7 +1,5 @@
 """The library with which Samba and NFS-Ganesha flush each change to a failover volume before they confirm it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.command import Command

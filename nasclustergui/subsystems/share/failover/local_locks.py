@@ -3,8 +3,6 @@
 In CTDB, two of three opens wait for another node. Samba opens the tables when it starts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Resolution, Severity

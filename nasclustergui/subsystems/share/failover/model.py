@@ -1,7 +1,5 @@
 """Failover volumes, as their agents on the nodes report them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from enum import StrEnum

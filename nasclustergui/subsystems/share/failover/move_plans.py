@@ -1,7 +1,5 @@
 """Plan to move or grow a failover volume. Both unmount it for a moment. No I/O."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

@@ -1,7 +1,5 @@
 """Failover volumes in the Overview and in the links between detail pages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, pgettext

@@ -1,7 +1,5 @@
 """Parse what a node's status says about its failover volumes."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any

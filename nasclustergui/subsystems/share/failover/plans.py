@@ -1,7 +1,5 @@
 """Plan the creation and deletion of failover volumes. An interrupted plan can be made again. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

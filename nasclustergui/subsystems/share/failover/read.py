@@ -1,7 +1,5 @@
 """Read what the plans for failover volumes are made from. Nothing is changed."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from typing import Any

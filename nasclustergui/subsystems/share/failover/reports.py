@@ -1,7 +1,5 @@
 """What a node's scrub and rescue programs report about a failover volume. Times are Unix times, and 0 means never."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum

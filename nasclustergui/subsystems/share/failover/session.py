@@ -1,7 +1,5 @@
 """Prepare a session for creating a failover volume, which may also be the cluster's first use of shares."""
 
-from __future__ import annotations
-
 from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.failover.read import FailoverFacts, with_ceph_facts

@@ -1,7 +1,5 @@
 """The status of a failover volume."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The steps of the plans for failover volumes. All are safe to repeat."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace

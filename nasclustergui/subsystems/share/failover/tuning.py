@@ -1,7 +1,5 @@
 """Measure the pool's flush latency, and shorten Ceph's timeouts if it is low."""
 
-from __future__ import annotations
-
 import json
 
 from nasclustergui.core.command import Command, Result

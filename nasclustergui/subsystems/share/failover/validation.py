@@ -1,7 +1,5 @@
 """Refuse a failover volume that would not work, or that Ceph could not hold. All raise InvalidInput."""
 
-from __future__ import annotations
-
 import re
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """The `share import` commands."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable
 from dataclasses import replace

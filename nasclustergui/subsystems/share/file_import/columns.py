@@ -1,7 +1,5 @@
 """The tables of imports, for the window and the command line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The commands of the program in resources/share_import."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 from nasclustergui.core.command import Command

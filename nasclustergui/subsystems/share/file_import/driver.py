@@ -1,7 +1,5 @@
 """Follow a run that a plan has started."""
 
-from __future__ import annotations
-
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import NasError, NodeError, OutcomeUnknown
 from nasclustergui.core.i18n import _, join_sentences

@@ -1,7 +1,5 @@
 """The status and the problems of imports, and the causes of failed runs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """Keep a node from leaving the cluster with the credentials of an import's source."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.errors import CommandTimeout, NasError, NodeError

@@ -1,7 +1,5 @@
 """The settings and results of imports. Their field names and values are stored on the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Plan an import, from its creation to its end."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Try the address and the credentials of a source before any plan."""
 
-from __future__ import annotations
-
 import json
 
 from nasclustergui.core.codec import to_json_data

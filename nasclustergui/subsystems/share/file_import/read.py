@@ -1,7 +1,5 @@
 """Read the imports and their reports from the nodes. The polls only note the status of unfinished ones."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Plan the repair of the permissions that imports of earlier releases have left."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

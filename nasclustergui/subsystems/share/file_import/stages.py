@@ -1,7 +1,5 @@
 """How far an import has come, and what comes next."""
 
-from __future__ import annotations
-
 from enum import Enum, IntEnum, auto
 
 from nasclustergui.subsystems.share.file_import.model import FileImport, ImportRunKind, ImportRunState

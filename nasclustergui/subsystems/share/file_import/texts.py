@@ -1,7 +1,5 @@
 """Describe imports, their runs and their findings."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Parse and check the settings of an import."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What does not work with home folders that are btrfs subvolumes, as they are with a limit on a failover volume."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Action, Problem, Severity

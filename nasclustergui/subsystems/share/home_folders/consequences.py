@@ -1,7 +1,5 @@
 """What a limit per user, or the lack of one, means for the users of a share with home folders."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

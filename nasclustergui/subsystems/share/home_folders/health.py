@@ -1,7 +1,5 @@
 """The problems of home folders with a limit per user."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """The part of a plan that sets or lifts the limit per user."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """Read the home folders of the shares with a limit per user."""
 
-from __future__ import annotations
-
 import json
 import math
 import time

@@ -1,7 +1,5 @@
 """The steps that install the program for limits per user, and that run it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from nasclustergui.core.command import Command

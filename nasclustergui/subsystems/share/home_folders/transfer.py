@@ -1,7 +1,5 @@
 """What a limit per user means for a home folder that moves into another user's."""
 
-from __future__ import annotations
-
 import posixpath
 
 from nasclustergui.core.errors import InvalidInput

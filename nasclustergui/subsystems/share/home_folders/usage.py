@@ -1,7 +1,5 @@
 """How much of the limit per user each home folder takes up."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The commands that move a share."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

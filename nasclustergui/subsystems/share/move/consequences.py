@@ -1,7 +1,5 @@
 """What a move means for the share's clients and for its older data."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

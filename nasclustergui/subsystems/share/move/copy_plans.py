@@ -1,7 +1,5 @@
 """Plan to cancel a move, and to delete the copy that a move leaves behind."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

@@ -1,7 +1,5 @@
 """The dialog that moves a share."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from PySide6.QtCore import QSize

@@ -1,7 +1,5 @@
 """Follow a run of a move on its node."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 

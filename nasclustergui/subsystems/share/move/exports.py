@@ -1,7 +1,5 @@
 """The NFS export that moves with a share. It is deleted before the last pass, and created again afterwards."""
 
-from __future__ import annotations
-
 import posixpath
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Keep new shares and exports away from the copy of a share that moves."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.model import ShareState

@@ -1,7 +1,5 @@
 """The problems of shares that are moving, or have left a copy behind."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Resolution, Severity

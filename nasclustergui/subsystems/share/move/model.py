@@ -1,7 +1,5 @@
 """The state of a share's move. It is stored in the share's parameters, which Samba ignores."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass

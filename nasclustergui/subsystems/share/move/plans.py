@@ -3,8 +3,6 @@
 Each plan is built from the state that the one before has left, and the same command continues an interrupted chain.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Read what a move must know besides the shares."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.job import Job

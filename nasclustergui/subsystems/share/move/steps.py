@@ -1,7 +1,5 @@
 """The steps of a move. The import's program does the work on the files."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import NamedTuple

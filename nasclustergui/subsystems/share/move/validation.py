@@ -1,7 +1,5 @@
 """Decide where a share moves to, or refuse the move."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

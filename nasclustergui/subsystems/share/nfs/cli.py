@@ -1,7 +1,5 @@
 """The `share nfs` commands."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 from operator import itemgetter

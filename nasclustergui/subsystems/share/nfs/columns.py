@@ -1,7 +1,5 @@
 """The rows and columns of the table of NFS exports."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 from zlib import crc32

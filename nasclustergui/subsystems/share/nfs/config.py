@@ -1,7 +1,5 @@
 """Write Ganesha's configuration file, and read back the settings that it was generated from."""
 
-from __future__ import annotations
-
 import json
 import re
 from ipaddress import ip_network

@@ -1,7 +1,5 @@
 """What changes to NFS mean for clients."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """The dialogs that set up NFS, and that create or edit an export."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 
 from PySide6.QtCore import QSize

@@ -1,7 +1,5 @@
 """The directory of an export, and who may write to it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

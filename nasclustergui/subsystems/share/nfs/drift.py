@@ -1,7 +1,5 @@
 """Drift of the NFS version from the central configuration, and of Ganesha's file and the volumes from the exports."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

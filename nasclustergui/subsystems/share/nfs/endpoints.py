@@ -1,7 +1,5 @@
 """An endpoint for each NFS export."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Read what the setup of NFS needs to know about the nodes."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Exports of failover volumes. Each volume has a Ganesha of its own, which runs on its holder."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

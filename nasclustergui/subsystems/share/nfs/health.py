@@ -1,7 +1,5 @@
 """Problems of the NFS exports, judged by what the running servers report."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency

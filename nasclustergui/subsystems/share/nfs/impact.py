@@ -1,7 +1,5 @@
 """What the loss or the reboot of nodes means for NFS clients."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from nasclustergui.core.i18n import _, ngettext, summarize_names

@@ -1,7 +1,5 @@
 """Add NFS to the steps with which a node joins or leaves CTDB."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import partial

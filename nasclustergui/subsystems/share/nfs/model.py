@@ -1,7 +1,5 @@
 """NFS exports, and the state of the NFS servers on the share nodes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 from ipaddress import ip_address, ip_network

@@ -1,7 +1,5 @@
 """Plans that create, change and delete NFS exports."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any

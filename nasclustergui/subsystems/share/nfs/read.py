@@ -1,7 +1,5 @@
 """Ask the NFS servers on the share nodes what they serve."""
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64decode

@@ -1,7 +1,5 @@
 """The check boxes with which a form accepts the risks of NFS."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QCheckBox, QWidget
 
 from nasclustergui.core.errors import InvalidInput, NasError

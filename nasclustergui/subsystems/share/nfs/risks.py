@@ -1,7 +1,5 @@
 """Refuse exports that lose updates or bypass a share's restrictions, unless the administrator accepts that."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Collection, Iterable, Iterator
 from enum import StrEnum

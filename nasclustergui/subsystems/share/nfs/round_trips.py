@@ -1,7 +1,5 @@
 """The hidden exports that NFS round trips use."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

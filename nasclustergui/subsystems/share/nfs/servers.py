@@ -1,7 +1,5 @@
 """Which nodes serve NFS, and what a change requires of them."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.failover.model import failover_mount_point

@@ -1,7 +1,5 @@
 """Set up NFS-Ganesha on the nodes of a CTDB cluster, and remove it from a node that leaves."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import PurePosixPath

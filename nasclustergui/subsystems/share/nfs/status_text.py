@@ -1,7 +1,5 @@
 """NFS in the output of commands."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from nasclustergui.console.object_health import UNASSESSED, ObjectHealth

@@ -1,7 +1,5 @@
 """Steps that configure Ganesha on a node."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from nasclustergui.core.command import Command

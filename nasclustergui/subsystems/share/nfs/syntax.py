@@ -1,7 +1,5 @@
 """Check the structure of a Ganesha configuration file: its braces, quotes and semicolons."""
 
-from __future__ import annotations
-
 import re
 
 _GAP = r"(?>(?:\s|\#[^\n]*)*)"  # White space and comments

@@ -1,7 +1,5 @@
 """The row of NFS-Ganesha in the Overview."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow
 from nasclustergui.subsystems.share.model import ShareState

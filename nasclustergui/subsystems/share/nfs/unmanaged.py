@@ -1,7 +1,5 @@
 """Compare the exports in the files of a hand-configured Ganesha with those that it has loaded."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from posixpath import normpath

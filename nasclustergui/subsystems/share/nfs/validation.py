@@ -1,7 +1,5 @@
 """Check an export before it becomes part of Ganesha's configuration."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The highest NFS version that the nodes offer, which the central configuration sets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

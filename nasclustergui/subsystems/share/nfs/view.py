@@ -1,7 +1,5 @@
 """The table of NFS exports."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtWidgets import QApplication

@@ -1,7 +1,5 @@
 """The Shares and People pages. Every window imports this module, so they are imported only if there are shares."""
 
-from __future__ import annotations
-
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.subsystem import SHARE
 from nasclustergui.ui.jobs.background_reader import BackgroundReader

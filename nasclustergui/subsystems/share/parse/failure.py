@@ -1,7 +1,5 @@
 """Describe why one of Samba's or CTDB's tools failed."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Result
 
 

@@ -1,7 +1,5 @@
 """Parse the plain output of `smbstatus --locks --byterange`, for when it cannot print open files as JSON."""
 
-from __future__ import annotations
-
 import re
 import zlib
 from collections import Counter, defaultdict

@@ -1,7 +1,5 @@
 """Parse the permissions of shares and of their top folders."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import reduce

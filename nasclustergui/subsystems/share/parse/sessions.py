@@ -1,7 +1,5 @@
 """Parse `smbstatus --json --byterange`."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter, defaultdict
 from collections.abc import Mapping

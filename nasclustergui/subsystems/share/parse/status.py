@@ -1,7 +1,5 @@
 """Parse a node's daemons and mounts, and its view of CTDB."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Decide whether one ACL grants a right, and name the entry that decides it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Set
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The postcondition of a change of permissions."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from typing import Annotated

@@ -1,7 +1,5 @@
 """The `share permissions` commands."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Mapping
 from dataclasses import asdict, replace

@@ -1,7 +1,5 @@
 """The table of an ACL's entries, and the labels of what a user can do."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

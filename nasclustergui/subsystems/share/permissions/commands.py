@@ -1,7 +1,5 @@
 """The commands that run the scripts in resources/share/permissions."""
 
-from __future__ import annotations
-
 import json
 from functools import cache
 from typing import Literal

@@ -1,7 +1,5 @@
 """The dialogs that edit a folder's ACL, and that explain a user's access."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Follow the node's job that applies an ACL to a folder's contents."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Derive a changed ACL from another one. All functions raise InvalidInput for a change that is not possible."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

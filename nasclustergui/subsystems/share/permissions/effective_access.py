@@ -1,7 +1,5 @@
 """Work out what a user can do with a folder or file. The share, the Windows ACL and the file system must all agree."""
 
-from __future__ import annotations
-
 import stat
 from collections.abc import Iterator
 from pathlib import PurePosixPath

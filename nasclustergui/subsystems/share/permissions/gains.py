@@ -1,7 +1,5 @@
 """Who gains or loses access through a changed ACL."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from dataclasses import replace

@@ -3,8 +3,6 @@
 A trustee is a SID, or the start of a numeric line of getfacl: "user:2001", "group:" (the owning group), "other:".
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Plan a change of a folder's permissions."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from dataclasses import replace

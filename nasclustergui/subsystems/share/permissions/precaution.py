@@ -1,7 +1,5 @@
 """The snapshot that precedes the replacement of a tree's permissions."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.errors import InvalidInput, NasError

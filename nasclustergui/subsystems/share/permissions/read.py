@@ -1,7 +1,5 @@
 """Read ACLs and look up accounts on a node. Nothing is changed."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Apply the parameters of a share to one user."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 

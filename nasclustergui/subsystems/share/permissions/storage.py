@@ -1,7 +1,5 @@
 """Find out where and how a share keeps its ACLs, or refuse the share."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.internal_names import is_internal_name

@@ -1,7 +1,5 @@
 """The words for ACLs and their entries."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The steps that bring back the users and groups. No I/O."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

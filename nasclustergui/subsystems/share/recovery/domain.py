@@ -1,7 +1,5 @@
 """Join the former domain, so that its users get the IDs of their files. No I/O."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.command import Command

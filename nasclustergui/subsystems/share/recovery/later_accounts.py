@@ -1,7 +1,5 @@
 """Skip the IDs that accounts may have got after a cluster backup. The volumes still have their files and ACLs."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """Whom restored files will belong to. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """What the folder /configuration of a backup says about the file server. No I/O."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Give the snapshot schedules of a former volume to the shares on a failover volume of that name. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

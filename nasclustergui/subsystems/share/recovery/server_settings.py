@@ -1,7 +1,5 @@
 """Bring back the settings of [global] that the application manages, and name the others. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

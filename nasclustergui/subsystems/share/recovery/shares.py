@@ -1,7 +1,5 @@
 """The steps that bring back the SMB shares and NFS exports. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The Unix accounts in a backup, and how they compare with those of a node. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """Fit a backup's shares and exports to volumes that are now of the other kind. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

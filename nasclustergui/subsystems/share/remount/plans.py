@@ -1,7 +1,5 @@
 """Plan to remount the volumes of SMB shares, on one node at a time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

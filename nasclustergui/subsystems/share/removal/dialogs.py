@@ -1,7 +1,5 @@
 """The dialog that removes clustered SMB."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.dialogs import FactsForm

@@ -1,7 +1,5 @@
 """Plan the removal of clustered SMB. An interrupted removal can be planned again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The commands `share server show` and `share server set`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The dialog for the settings that apply to all SMB shares."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox
 

@@ -1,7 +1,5 @@
 """Plan changes of required signing and of the announcements."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The commands for sessions and open files."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The columns of the tables of sessions and open files."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.subsystems.share.model import SmbSession
 from nasclustergui.subsystems.share.sessions.model import FileHandle

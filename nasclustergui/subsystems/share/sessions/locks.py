@@ -1,7 +1,5 @@
 """Name the locks that SMB clients lose when they have to connect to another node."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """Open files together with their sessions."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import NamedTuple
 

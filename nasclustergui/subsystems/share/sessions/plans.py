@@ -1,7 +1,5 @@
 """Plan to close a session or a file."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.command import Command

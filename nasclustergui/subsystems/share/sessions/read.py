@@ -1,7 +1,5 @@
 """Read the sessions and open files of the cluster."""
 
-from __future__ import annotations
-
 import math
 import time
 from dataclasses import replace

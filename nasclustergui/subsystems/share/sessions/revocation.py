@@ -1,7 +1,5 @@
 """Close the sessions that would keep access which a plan takes away. Samba checks it only when a client connects."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The tables of sessions and open files."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import N_, _

@@ -1,7 +1,5 @@
 """The `share setup` command."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

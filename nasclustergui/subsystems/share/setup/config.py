@@ -1,7 +1,5 @@
 """The configuration files of CTDB and Samba. docs/design/smb-cluster.md explains the values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from ipaddress import IPv4Interface
 

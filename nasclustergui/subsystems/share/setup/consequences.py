@@ -1,7 +1,5 @@
 """What the setup of clustered SMB means for clients, and for the Samba servers that are there already."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

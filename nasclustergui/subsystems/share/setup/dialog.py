@@ -1,7 +1,5 @@
 """The dialog that sets up clustered SMB, or adds nodes to it."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QComboBox, QGridLayout, QLineEdit, QWidget
 

@@ -1,7 +1,5 @@
 """The domain's part of the setup: new nodes of a member cluster, and a new cluster that grows from a member."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 

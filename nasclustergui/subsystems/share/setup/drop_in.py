@@ -1,7 +1,5 @@
 """Add to CTDB's drop-in what earlier releases did not write."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Read the configuration of a CTDB member, and adapt it for another node. It may have been written by hand."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Add a node that joins the cluster to CTDB, and remove one that leaves. No I/O."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.errors import InvalidInput

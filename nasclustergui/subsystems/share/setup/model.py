@@ -1,7 +1,5 @@
 """What the user asks of the setup, and what it knows about the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from ipaddress import IPv4Address, IPv4Interface

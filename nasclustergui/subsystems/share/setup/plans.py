@@ -1,7 +1,5 @@
 """Plan clustered SMB, or further nodes for it. No I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, replace
 

@@ -1,7 +1,5 @@
 """The state of the shares once clustered SMB has been set up, for the steps that follow in the same plan."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Read the facts for the setup of clustered SMB. Nothing is changed."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial

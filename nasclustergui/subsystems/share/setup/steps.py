@@ -1,7 +1,5 @@
 """The steps that put a node's Samba under CTDB, or take it out again. All are safe to repeat."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Reject a setup that would not work, or that would damage an existing Samba server. All raise InvalidInput."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from ipaddress import IPv4Address, IPv4Interface

@@ -1,7 +1,5 @@
 """The problems of shares with a size limit, and of recycle bins on a share that is running out of space."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """Read the space that clients see in the shares with a size limit or recycle bins. `statfs` omits btrfs's quotas."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """How much of its size limit a share uses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _

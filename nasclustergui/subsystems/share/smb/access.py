@@ -1,7 +1,5 @@
 """Which users a share admits, and as whom they access its files."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Set
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The keys of the endpoints whose access a change of one user or share can alter. See `Plan.affected_endpoints`."""
 
-from __future__ import annotations
-
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.access import admitted_users
 

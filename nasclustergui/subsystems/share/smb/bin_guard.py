@@ -1,7 +1,5 @@
 """The guard that keeps smbd from deleting what it cannot move to a recycle bin. See docs/design/recycle-bins.md."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

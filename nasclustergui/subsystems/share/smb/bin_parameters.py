@@ -1,7 +1,5 @@
 """Samba's parameters for recycle bins, and its command at connection. docs/design/recycle-bins.md explains them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import replace

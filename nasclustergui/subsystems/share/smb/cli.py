@@ -1,7 +1,5 @@
 """The commands for SMB shares."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import fields, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """SMB shares as table columns and as JSON data."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import Any, NamedTuple

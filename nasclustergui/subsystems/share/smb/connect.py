@@ -1,7 +1,5 @@
 """How clients connect to a share."""
 
-from __future__ import annotations
-
 import shlex
 from urllib.parse import quote
 

@@ -1,7 +1,5 @@
 """What the settings of a share mean for its users and their data."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

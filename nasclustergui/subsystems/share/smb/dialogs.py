@@ -1,7 +1,5 @@
 """The dialogs that create and edit a share, and that show how to connect to it."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial

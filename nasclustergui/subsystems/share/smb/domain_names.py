@@ -1,7 +1,5 @@
 """Probes for the domain accounts that a share names. Samba silently ignores a misspelt, renamed or deleted one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

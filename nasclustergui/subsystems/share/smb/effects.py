@@ -1,7 +1,5 @@
 """The sentences with which plans for SMB shares begin: what changes for people."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, join_sentences, summarize_names

@@ -1,7 +1,5 @@
 """An endpoint for each SMB share."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The problems of SMB shares."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from nasclustergui.core.events import Action, Problem, Resolution, Severity

@@ -1,7 +1,5 @@
 """Evaluate `hosts allow` and `hosts deny` for an address, as Samba's lib/util/access.c does."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from fnmatch import fnmatchcase

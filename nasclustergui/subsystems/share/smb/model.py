@@ -1,7 +1,5 @@
 """The settings of a share that the application manages."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

@@ -1,7 +1,5 @@
 """Translate between a `ShareSpec` and Samba's parameters."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """Plan the creation, change and deletion of SMB shares."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any

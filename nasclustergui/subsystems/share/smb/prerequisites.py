@@ -1,7 +1,5 @@
 """What the settings of a share need outside the share. The plans and the status apply the same rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.errors import InvalidInput

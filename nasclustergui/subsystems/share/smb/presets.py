@@ -1,7 +1,5 @@
 """The presets for new shares: their names, and the settings that they start with."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.changes.parameters import suggests_change_log
 from nasclustergui.subsystems.share.model import ShareState

@@ -1,7 +1,5 @@
 """Report the shares from earlier releases whose file modes keep Windows from starting programs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """Plan to let clients start programs from a share."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The code on the nodes that measures and empties recycle bins."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

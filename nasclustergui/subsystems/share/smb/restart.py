@@ -1,7 +1,5 @@
 """The restart with which smbd gets the guard of the recycle bins and the library for failover volumes."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Risk, Step

@@ -4,8 +4,6 @@ A disabled or read-only share may be intended, so the setting alone is no fault.
 has seen the share without it, and if no plan of the application has set it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.local.reached_services import ReachedServices, workstation_name

@@ -1,7 +1,5 @@
 """The steps that create and remove what SMB round trips need. All are safe to repeat. See docs/design/shares.md."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """What the permissions of a share itself (`sharesec`) leave to its users."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence, Set
 
 from nasclustergui.core.access.model import Rights

@@ -1,7 +1,5 @@
 """The steps of the plans for SMB shares."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """Debian's `[homes]` section, which shows each user a share of their name that cannot be opened."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.command import Command

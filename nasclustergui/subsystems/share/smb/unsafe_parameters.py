@@ -1,7 +1,5 @@
 """The parameters with which Samba confirms a lock or a flush that it has not carried out, or disregards open files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Plan to give shares the settings that they need today, also when an export comes or goes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 

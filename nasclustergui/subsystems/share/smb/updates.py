@@ -1,7 +1,5 @@
 """Find and report the settings that a share needs today, but lacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import NamedTuple

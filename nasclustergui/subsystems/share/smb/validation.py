@@ -1,7 +1,5 @@
 """Refuse every text that Samba would not store exactly, or would interpret."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace

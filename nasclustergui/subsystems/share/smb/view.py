@@ -1,7 +1,5 @@
 """The table of SMB shares, and the details of the selected one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

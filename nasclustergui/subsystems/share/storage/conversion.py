@@ -1,7 +1,5 @@
 """Convert a share's Samba parameters for another volume, which may be of the other kind."""
 
-from __future__ import annotations
-
 import posixpath
 from dataclasses import replace
 

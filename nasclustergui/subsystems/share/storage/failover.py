@@ -1,7 +1,5 @@
 """Shares on a failover volume, which only its holder mounts and serves."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import failover_volume_path

@@ -1,7 +1,5 @@
 """Shares on a GlusterFS volume, which every node mounts and serves."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """What shares ask of the volume that holds their files."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

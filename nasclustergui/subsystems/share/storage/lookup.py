@@ -1,7 +1,5 @@
 """Find the storage of a share or of a volume's name."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.model import ShareState, SmbShare

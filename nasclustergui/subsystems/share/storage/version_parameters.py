@@ -1,7 +1,5 @@
 """Samba's parameters for previous versions. It reads the snapshots through the file system of `resources/versions`."""
 
-from __future__ import annotations
-
 import posixpath
 
 from nasclustergui.core.internal_names import SNAPSHOTS

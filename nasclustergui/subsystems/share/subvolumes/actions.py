@@ -1,7 +1,5 @@
 """The actions on a share's subvolume, and those of the Snapshots tab."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.actions import RowAction, dialogs_in

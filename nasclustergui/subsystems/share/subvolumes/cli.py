@@ -1,7 +1,5 @@
 """The commands `share snapshot` and `share copy-on-write`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Snapshots as table rows and as JSON data."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from nasclustergui.core.errors import NasError

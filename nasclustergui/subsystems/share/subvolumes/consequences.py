@@ -1,7 +1,5 @@
 """What creating, changing and deleting a share means for its subvolume."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """Plan to turn copy-on-write off for a share's new files, as databases and disk images need, or on again."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """The dialogs that create and schedule the snapshots of a share."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QLineEdit
 

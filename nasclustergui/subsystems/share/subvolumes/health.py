@@ -1,7 +1,5 @@
 """The problems of snapshot schedules and size limits on failover volumes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

@@ -1,7 +1,5 @@
 """The part of a plan that sets or lifts the size limit of a subvolume."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import InvalidInput

@@ -1,7 +1,5 @@
 """Samba's parameters for the snapshots and the size limit of a share on a failover volume."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

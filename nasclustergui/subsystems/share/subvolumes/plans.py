@@ -1,7 +1,5 @@
 """Plan the creation, deletion and scheduling of a share's snapshots."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

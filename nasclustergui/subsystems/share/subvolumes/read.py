@@ -1,7 +1,5 @@
 """Read the snapshots and limits of failover volumes."""
 
-from __future__ import annotations
-
 import json
 import math
 import time

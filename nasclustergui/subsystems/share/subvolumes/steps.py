@@ -1,7 +1,5 @@
 """The steps that the plans for snapshots and size limits share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.command import Command

@@ -1,7 +1,5 @@
 """The command `share tune`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The dialog that tunes a share for a workload."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox
 

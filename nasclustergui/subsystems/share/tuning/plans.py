@@ -1,7 +1,5 @@
 """Plan the tuning of a share. The change is a plan of its own between two benchmarks, so that it can be undone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 

@@ -1,7 +1,5 @@
 """The workload profiles. docs/design/share-speed.md has the measurements behind them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import StrEnum
 

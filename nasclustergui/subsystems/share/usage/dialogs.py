@@ -1,7 +1,5 @@
 """The dialog that shows what fills a failover volume."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 
 from nasclustergui.core.actions import unavailable_in_recordings

@@ -1,7 +1,5 @@
 """Scan a failover volume on its holder."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.node_library import bundled_script

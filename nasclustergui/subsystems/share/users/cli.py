@@ -1,7 +1,5 @@
 """The commands that change SMB users and groups."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 

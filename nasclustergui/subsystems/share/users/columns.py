@@ -1,7 +1,5 @@
 """The tables of people, of groups and of their shares, for the window and the command line."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.access.texts import details_text, rights_text, top_folder_text

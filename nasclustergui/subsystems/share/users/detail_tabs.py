@@ -1,7 +1,5 @@
 """The tabs on the page of a person or group. Each is a `RowTab`, and shows the latest `AccountDetails`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

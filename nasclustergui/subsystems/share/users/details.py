@@ -1,7 +1,5 @@
 """Load what the page of a person or group shows besides its row."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from PySide6.QtCore import QObject, Signal

@@ -1,7 +1,5 @@
 """The dialogs for SMB users, their passwords and groups."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from PySide6.QtCore import QSize

@@ -1,7 +1,5 @@
 """The sentences with which plans for users and groups begin: what changes for people."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names

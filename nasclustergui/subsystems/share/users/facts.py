@@ -1,7 +1,5 @@
 """The lines that summarise the shares and the space of a person or group, each with its name."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.access.model import Rights

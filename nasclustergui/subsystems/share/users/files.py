@@ -1,7 +1,5 @@
 """What becomes of the files of a deleted user."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.access.changes import widening_consequence

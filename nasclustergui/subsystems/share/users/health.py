@@ -1,7 +1,5 @@
 """The problems of users and groups that are not the same on all nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

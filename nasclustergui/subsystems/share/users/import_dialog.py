@@ -1,7 +1,5 @@
 """The dialog that previews a list of users and plans its import."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import NamedTuple
 

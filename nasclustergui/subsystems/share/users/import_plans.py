@@ -1,7 +1,5 @@
 """Plan the import of a list of users. It only adds: existing users keep their passwords, names and other groups."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import starmap

@@ -1,7 +1,5 @@
 """Recognise the columns of a user list, also in those of Microsoft 365, Google Workspace, Synology and PowerShell."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Mapping, Sequence

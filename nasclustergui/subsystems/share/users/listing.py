@@ -1,7 +1,5 @@
 """The people and groups that the People page lists: the cluster's own, and those of its domain that it knows of."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Users and groups as they are across all nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum

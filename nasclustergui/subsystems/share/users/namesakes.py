@@ -3,8 +3,6 @@
 The deleted user's Unix account keeps its ID and gets another name, as does everything that refers to it by name.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Plan changes to SMB users and groups."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 

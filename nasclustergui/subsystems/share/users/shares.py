@@ -1,7 +1,5 @@
 """The shares that one person or group can use, and the entries of their user lists that decide it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The space that one person uses."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

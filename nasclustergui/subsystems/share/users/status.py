@@ -1,7 +1,5 @@
 """The status of a user or group."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.share.availability import Status
 from nasclustergui.subsystems.share.users.model import ClusterAccount

@@ -1,7 +1,5 @@
 """The steps that change Unix accounts and Samba's password database."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import chain

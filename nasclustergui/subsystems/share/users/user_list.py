@@ -1,7 +1,5 @@
 """Read a list of users from CSV, as spreadsheets save it."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -1,7 +1,5 @@
 """Validate the names, IDs and passwords of new accounts."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 

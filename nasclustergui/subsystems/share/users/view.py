@@ -1,7 +1,5 @@
 """The tables of people and of groups."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import cached_property, partial
 from typing import Any

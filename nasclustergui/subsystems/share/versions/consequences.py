@@ -1,7 +1,5 @@
 """What it means that today's permissions decide about previous versions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """What every CTDB member must have for previous versions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.machines.programs.catalog import PREVIOUS_VERSIONS

@@ -1,7 +1,5 @@
 """Report previous versions that do not work, and snapshots that are open."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity

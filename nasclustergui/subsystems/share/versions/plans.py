@@ -1,7 +1,5 @@
 """Plan to close the direct ways into a volume's snapshots."""
 
-from __future__ import annotations
-
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan

@@ -1,7 +1,5 @@
 """The steps that install and remove the service which shows Samba the snapshots."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The contents of a terminal screen: styles, mutable rows and immutable lines."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from itertools import groupby

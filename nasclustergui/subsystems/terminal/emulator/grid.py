@@ -4,8 +4,6 @@ pyte keeps a dictionary of named tuples per line and moves every line when the s
 slice assignments, and a scroll is one list operation (see docs/bench.md for measurements).
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pyte

@@ -1,7 +1,5 @@
 """The scrollback buffer: lines that scrolled off the top of the screen, up to a limit."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Iterator
 from itertools import islice

@@ -1,7 +1,5 @@
 """Rewrap the text when the terminal's width changes, so that nothing is lost."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.subsystems.terminal.emulator.cells import (

@@ -1,7 +1,5 @@
 """The terminal's state: cursor, modes, alternate screen, title and size, and its replies to queries."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Any, NamedTuple

@@ -3,8 +3,6 @@
 See ECMA-48 8.3.117, xterm and ISO 8613-6.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from nasclustergui.subsystems.terminal.emulator import cells

@@ -6,8 +6,6 @@ many parameters. Here any input is accepted, unknown sequences are ignored, and 
 bounded.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from functools import lru_cache

@@ -3,8 +3,6 @@
 Memory use and lock hold times are bounded.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from dataclasses import dataclass

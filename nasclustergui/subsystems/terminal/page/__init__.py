@@ -1,7 +1,5 @@
 """The terminal window and its widgets."""
 
-from __future__ import annotations
-
 from nasclustergui.subsystems.terminal.page.controller import TerminalController
 
 __all__ = ["FLOW"]

@@ -1,7 +1,5 @@
 """The banners above a terminal: its connection status, and a warning when it is inside a brick."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """Paint the box-drawing and block characters U+2500 to U+259F up to the cell edges, so that they join at any size."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QRectF
 from PySide6.QtGui import QColor, QPainter
 

@@ -1,7 +1,5 @@
 """Confirmation dialogs for closing terminals with running programs and for pasting several lines."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from PySide6.QtWidgets import QWidget

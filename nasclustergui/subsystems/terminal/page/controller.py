@@ -2,8 +2,6 @@
 are ended.
 """
 
-from __future__ import annotations
-
 import shlex
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Translate Qt key events into terminal input or window commands."""
 
-from __future__ import annotations
-
 import sys
 
 from PySide6.QtCore import Qt

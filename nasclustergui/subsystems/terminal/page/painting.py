@@ -1,7 +1,5 @@
 """Paint terminal lines, with one text call per style run, on cells that are aligned to device pixels."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

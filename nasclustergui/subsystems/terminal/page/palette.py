@@ -5,8 +5,6 @@ background therefore have separate tables, and pairs with too little contrast ar
 dim text).
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import lru_cache
 

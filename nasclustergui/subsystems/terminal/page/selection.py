@@ -1,7 +1,5 @@
 """Text selection in a terminal by character, word or line, including the scrollback. No Qt."""
 
-from __future__ import annotations
-
 from nasclustergui.subsystems.terminal.emulator.cells import TerminalLine
 from nasclustergui.subsystems.terminal.emulator.terminal import TerminalEmulator, TerminalFrame
 from nasclustergui.subsystems.terminal.find import CellPosition, CellSpan, logical_line_at, text_in_span, word_at

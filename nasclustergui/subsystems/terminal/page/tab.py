@@ -1,7 +1,5 @@
 """One tab of the terminal window: status banners, the terminal with its scroll bar, and the search bar."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Sequence
 from functools import lru_cache, partial

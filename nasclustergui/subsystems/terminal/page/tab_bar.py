@@ -1,7 +1,5 @@
 """The tab bar of the terminal window. Each tab has a status icon, a name and a close button."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QRect, QRectF, QSize, Qt, Signal
 from PySide6.QtGui import QMouseEvent, QPainter, QPaintEvent
 from PySide6.QtWidgets import QTabBar, QToolButton

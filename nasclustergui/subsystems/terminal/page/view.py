@@ -1,7 +1,5 @@
 """The interactive terminal widget: it sends keyboard and mouse input to the shell and selects text."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 

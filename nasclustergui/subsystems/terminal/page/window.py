@@ -1,7 +1,5 @@
 """The terminal window of a cluster, with one tab per terminal below the cluster's coloured banner."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The Alerts and Timeline pages, and the timeline's way across a restart."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The Audit log page: changes with their commands and undo plans, read in the background."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

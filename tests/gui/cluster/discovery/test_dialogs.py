@@ -1,7 +1,5 @@
 """Dismissing unchecked services, and accepting what the connection test has discovered."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """The Drift tab: the actions of each row, and when the comparison is repeated."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from pathlib import Path

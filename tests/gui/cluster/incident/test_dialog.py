@@ -1,7 +1,5 @@
 """The incident bundle dialog: time range, contents and anonymization."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from contextlib import closing

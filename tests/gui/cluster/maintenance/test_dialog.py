@@ -1,7 +1,5 @@
 """The rolling maintenance dialog: selecting nodes and work, and the reboot check results."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import Any

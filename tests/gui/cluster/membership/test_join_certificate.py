@@ -1,7 +1,5 @@
 """The join dialog for a machine without a client certificate for etcd."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from PySide6.QtWidgets import QApplication

@@ -1,7 +1,5 @@
 """The dialogs for adding a machine, joining it and managing its heartbeat."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The dialogs for draining and removing nodes: blocking problems, brick destinations and outdated results."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

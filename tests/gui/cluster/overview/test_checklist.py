@@ -1,7 +1,5 @@
 """The checklist and the three answers in the window."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The Overview of a cluster without volumes suggests the first step, and its button starts it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Everything on the Overview opens its own page in the whole window."""
 
-from __future__ import annotations
-
 import pytest
 from PySide6.QtCore import QSize, Qt
 from pytestqt.qtbot import QtBot

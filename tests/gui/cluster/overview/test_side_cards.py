@@ -1,7 +1,5 @@
 """The totals, capacity, forecast and throughput around the topology."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The failure simulation and the fault tolerance line on the Overview."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

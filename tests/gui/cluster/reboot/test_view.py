@@ -1,7 +1,5 @@
 """The Nodes page gives no GO before the live checks have finished, and offers their fixes."""
 
-from __future__ import annotations
-
 import threading
 from types import SimpleNamespace
 

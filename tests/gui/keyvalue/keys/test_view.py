@@ -1,7 +1,5 @@
 """Tests of the Keys tab with an in-memory store: tree, watch, editing, merging and search."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

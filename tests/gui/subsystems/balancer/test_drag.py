@@ -1,7 +1,5 @@
 """Adding nodes to load balancers by drag and drop, keyboard and menu."""
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The HAProxy menu of the Load balancer page: configuration editor, statistics, start and stop."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from pathlib import Path

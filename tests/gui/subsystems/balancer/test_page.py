@@ -1,7 +1,5 @@
 """The Load balancer page: rows, banner, virtual IPs, and the plans that its buttons propose."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Screenshots of the Load balancer page and its dialogs, for visual review."""
 
-from __future__ import annotations
-
 import math
 import time
 from dataclasses import replace

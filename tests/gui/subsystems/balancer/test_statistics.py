@@ -1,7 +1,5 @@
 """Load balancer traffic charts: how readings become series, and the pane below the table."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The dialogs of Ceph's operations, fed with a state."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from PySide6.QtWidgets import QLabel, QWidget

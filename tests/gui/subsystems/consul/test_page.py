@@ -1,7 +1,5 @@
 """The Consul page, fed with states."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

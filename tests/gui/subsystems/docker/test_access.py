@@ -1,7 +1,5 @@
 """Registry login, unlocking and container shells on the Docker page, and the page without a leader."""
 
-from __future__ import annotations
-
 import shlex
 from dataclasses import replace
 

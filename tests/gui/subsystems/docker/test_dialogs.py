@@ -1,7 +1,5 @@
 """The Docker dialogs: each produces a plan and reports errors at the offending field."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from pathlib import Path

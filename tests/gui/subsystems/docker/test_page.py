@@ -1,7 +1,5 @@
 """The Docker page: rows, buttons with their plans and disabled reasons, action IDs, and logs."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The rows of the Docker tables."""
 
-from __future__ import annotations
-
 from nasclustergui.subsystems.docker.model import Container, DockerEngine, DockerState
 from nasclustergui.subsystems.docker.page.rows import container_table
 from nasclustergui.ui.tables.columns import build_rows

@@ -1,7 +1,5 @@
 """Screenshots of the Docker page, for visual review."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

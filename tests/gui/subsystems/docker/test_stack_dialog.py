@@ -1,7 +1,5 @@
 """The stack dialog: override files, pulling images, and the source that is saved for the next deployment."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The action IDs and search items of the etcd page."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import cast
 

@@ -1,7 +1,5 @@
 """A fake page context and sample data for the peers, clients, quorum and performance sections."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any

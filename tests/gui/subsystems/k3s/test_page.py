@@ -1,7 +1,5 @@
 """The K3s page, fed with the state that was recorded in the lab."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The Monitoring charts: a shared time range, lines or a heat map, and gaps where data is missing."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable, Sequence

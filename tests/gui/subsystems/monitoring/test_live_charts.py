@@ -1,7 +1,5 @@
 """The Live tab of the Metrics page."""
 
-from __future__ import annotations
-
 from itertools import product
 
 import pytest

@@ -1,7 +1,5 @@
 """The Metrics page: components, scrape targets and PromQL queries."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The Receivers tab and the dialog for a named receiver."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

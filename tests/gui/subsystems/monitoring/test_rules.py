@@ -1,7 +1,5 @@
 """The dialogs and tables for alert rules, silences and receivers."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The Scaling tab: what it shows, and the plans that its buttons propose."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The tab and the dialogs for failover volumes, fed with states."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import closing

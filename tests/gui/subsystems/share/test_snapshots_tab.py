@@ -1,7 +1,5 @@
 """The tab and the dialogs for the snapshots of shares, fed with states."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The terminal window: typing, selecting, copying, pasting, searching, zooming, closing, and its banners."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from pathlib import Path
 

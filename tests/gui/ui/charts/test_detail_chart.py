@@ -1,7 +1,5 @@
 """The detail chart: zooming, panning and the cursor, by mouse and keyboard."""
 
-from __future__ import annotations
-
 import math
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The strip chart draws incrementally and shows gaps where data is missing."""
 
-from __future__ import annotations
-
 import math
 import random
 from pathlib import Path

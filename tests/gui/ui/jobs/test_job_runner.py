@@ -1,7 +1,5 @@
 """The job runner: threads, ordering, callbacks, cancellation and non-blocking shutdown."""
 
-from __future__ import annotations
-
 import contextlib
 import gc
 import random

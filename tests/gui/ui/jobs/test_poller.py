@@ -1,7 +1,5 @@
 """The poller: one read at a time, backoff when slow, failing or hidden, and timeouts."""
 
-from __future__ import annotations
-
 import re
 import threading
 import time

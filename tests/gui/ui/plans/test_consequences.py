@@ -1,7 +1,5 @@
 """The order of a plan's consequences, and which of them are folded."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QWidget
 from pytestqt.qtbot import QtBot
 

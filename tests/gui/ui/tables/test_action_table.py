@@ -1,7 +1,5 @@
 """The action table, as pages use it."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 from pytestqt.qtbot import QtBot

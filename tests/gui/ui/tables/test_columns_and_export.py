@@ -1,7 +1,5 @@
 """Columns that share the width and are remembered, the export to CSV, and the message of an empty filter result."""
 
-from __future__ import annotations
-
 import csv
 import io
 from collections.abc import Iterator

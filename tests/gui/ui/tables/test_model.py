@@ -1,7 +1,5 @@
 """The keyed tree model passes Qt's model tester and shows the right rows for any sequence of updates."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

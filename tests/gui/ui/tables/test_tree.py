@@ -1,7 +1,5 @@
 """The table view: stable selection, scrolling and expansion; keys, filter, columns and painting."""
 
-from __future__ import annotations
-
 from unittest.mock import patch
 
 import pytest

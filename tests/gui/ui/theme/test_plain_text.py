@@ -1,7 +1,5 @@
 """Qt never interprets a text as HTML, whether in tooltips, message boxes or labels."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QEvent, QPoint, Qt
 from PySide6.QtGui import QHelpEvent
 from PySide6.QtWidgets import QApplication, QLabel, QListWidget, QMessageBox, QToolTip, QWidget

@@ -1,7 +1,5 @@
 """The theme: live switching, scaling with the text size, and following the desktop."""
 
-from __future__ import annotations
-
 import pytest
 from PySide6.QtCore import QSize, Qt
 from PySide6.QtGui import QFontDatabase, QFontInfo, QImage

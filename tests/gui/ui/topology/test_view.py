@@ -1,7 +1,5 @@
 """The topology view works with mouse, keyboard and screen reader, and in clusters of any size."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Banners, toasts, placeholders, error dialogs and form fields: their texts, lifetime and announcements."""
 
-from __future__ import annotations
-
 import pytest
 from PySide6.QtCore import Qt, QTimer
 from PySide6.QtGui import QGuiApplication

@@ -1,7 +1,5 @@
 """Labels, badges, buttons and cards: in-place updates, accessibility and overflow."""
 
-from __future__ import annotations
-
 import pytest
 from PySide6.QtCore import QPoint, QSize, Qt
 from PySide6.QtGui import QAccessible, QGuiApplication, QPalette

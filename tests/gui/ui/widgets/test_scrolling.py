@@ -1,7 +1,5 @@
 """The layout of pages, wrapped text and their scroll bar reaches a stable state."""
 
-from __future__ import annotations
-
 import pytest
 from PySide6.QtCore import QSize, Qt
 from PySide6.QtWidgets import QApplication, QWidget

@@ -1,7 +1,5 @@
 """One alert for each cause, and what the verdict says during maintenance."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Storing events, merging their sources, and grouping them into incidents."""
 
-from __future__ import annotations
-
 import json
 import os
 import time

@@ -1,7 +1,5 @@
 """Services that run but are not checked: their effect on the verdict and the reboot check, and their dismissal."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`profile discover` with a stored profile, against fake machines."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Discovering a cluster from one node, with fake machines."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Configuration drift: what each subsystem reports, and how it is enforced, adopted or ignored."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterable, Iterator
 from contextlib import closing

@@ -1,7 +1,5 @@
 """The impact of losing nodes and disks on a whole cluster, and the resulting reboot decision."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator
 from dataclasses import replace

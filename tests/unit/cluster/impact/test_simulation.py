@@ -1,7 +1,5 @@
 """Failure simulation: what stops, which nodes are affected, and which failures a cluster tolerates."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """`nasclustergui incident`, run on a recording so that no cluster is needed."""
 
-from __future__ import annotations
-
 import json
 import time
 from contextlib import closing

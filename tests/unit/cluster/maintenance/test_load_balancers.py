@@ -1,7 +1,5 @@
 """A reboot or shutdown loses no request at the load balancers, and keeps servers out that were taken out."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

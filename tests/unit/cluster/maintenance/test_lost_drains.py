@@ -1,7 +1,5 @@
 """Drains that HAProxy or CTDB has forgotten, or that a server's status hides."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """What a node gives up before it reboots or powers off, and what the plans say about it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Maintenance plans: the steps for each node, the order of the nodes, and resuming after an interruption."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from types import SimpleNamespace
 

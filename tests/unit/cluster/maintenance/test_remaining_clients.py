@@ -1,7 +1,5 @@
 """Requests in progress and sticky sessions, which a drain does not move."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.cluster.maintenance.model import MaintenanceFacts, MaintenanceWork

@@ -1,7 +1,5 @@
 """The plans that register a node in Consul."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """A joining machine that lacks a client certificate for etcd, or whose glusterd would not start at boot."""
 
-from __future__ import annotations
-
 import datetime
 import json
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Draining and removing nodes: the drain record in etcd, brick destinations, the order of steps, and refusals."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

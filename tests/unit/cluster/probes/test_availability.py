@@ -1,7 +1,5 @@
 """Availability counts only the time in which an endpoint was probed, and survives the window."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Probes decide the overall status and the reboot check, and the rules explain their failures."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Plans that prepare a reboot."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.cluster.reboot.boot_readiness import plan_prepare_reboot

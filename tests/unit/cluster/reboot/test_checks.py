@@ -1,7 +1,5 @@
 """The live checks before a reboot, with fake node output."""
 
-from __future__ import annotations
-
 import json
 from types import SimpleNamespace
 

@@ -1,7 +1,5 @@
 """The search finds the fields of forms and the sections of the manual."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

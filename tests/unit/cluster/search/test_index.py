@@ -1,7 +1,5 @@
 """What the search finds for a query, and in which order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 import pytest

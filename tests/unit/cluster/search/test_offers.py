@@ -1,7 +1,5 @@
 """The words that people use find what a cluster with only GlusterFS lacks, and what that needs first."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

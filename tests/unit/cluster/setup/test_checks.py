@@ -1,7 +1,5 @@
 """The setup checks, on made-up surveys."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Who may reach GlusterFS after the setup, and after it has run again."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

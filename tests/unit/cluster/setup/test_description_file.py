@@ -1,7 +1,5 @@
 """A description gives the same result however it was saved, or an error with its line."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import replace

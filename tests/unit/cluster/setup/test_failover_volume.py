@@ -1,7 +1,5 @@
 """A failover volume instead of GlusterFS: the description, the checks and the plan."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import Any

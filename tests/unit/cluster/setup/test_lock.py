@@ -1,7 +1,5 @@
 """Only one setup of a cluster runs on a workstation. No machine is contacted."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Iterator

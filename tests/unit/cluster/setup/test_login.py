@@ -1,7 +1,5 @@
 """Sharing one password between new machines, and choosing the key to install on them."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path

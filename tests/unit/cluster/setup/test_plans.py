@@ -1,7 +1,5 @@
 """What the setup plans for fresh and completed machines, and what it does with stored profiles."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

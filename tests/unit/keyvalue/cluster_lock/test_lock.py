@@ -1,7 +1,5 @@
 """Tests of the cluster lock: acquiring, sharing, waiting, losing, breaking, and running without it."""
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Iterator

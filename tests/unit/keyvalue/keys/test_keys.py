@@ -1,7 +1,5 @@
 """Tests of value formats, the key schema, merging, key plans, reading the tree and searching."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests of the key tree with pages and events in random order."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

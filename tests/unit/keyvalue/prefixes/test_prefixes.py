@@ -1,7 +1,5 @@
 """Tests of the export file format, imports and prefix deletions, without a server."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from pathlib import Path

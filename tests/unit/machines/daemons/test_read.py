@@ -1,7 +1,5 @@
 """Scanning a node for cluster daemons."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import socket

@@ -1,7 +1,5 @@
 """The collector and the application judge the same disks, through the real script and a fake smartctl."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

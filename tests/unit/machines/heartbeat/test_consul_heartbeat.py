@@ -1,7 +1,5 @@
 """The heartbeat script against a real Consul, with the token that the application gives a node."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

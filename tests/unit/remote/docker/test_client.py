@@ -1,7 +1,5 @@
 """How the application connects to Docker on a node."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 from unittest.mock import Mock

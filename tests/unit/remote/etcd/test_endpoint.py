@@ -1,7 +1,5 @@
 """Tests of parsing etcd endpoints and loading a profile's TLS files."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

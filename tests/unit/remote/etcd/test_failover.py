@@ -1,7 +1,5 @@
 """Tests of the etcd client's failover, retries, error messages and request encoding."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Tests of the etcd client against real members that are killed, frozen, filled up or require a login."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterator

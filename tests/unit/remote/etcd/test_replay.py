@@ -1,7 +1,5 @@
 """Tests of replaying a key's history from a watch, and of watches with previous values, without a server."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Tests of watches over failing streams, and of the lease keeper, without a server."""
 
-from __future__ import annotations
-
 import queue
 import threading
 from collections.abc import Callable, Iterator

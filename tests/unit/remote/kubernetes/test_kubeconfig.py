@@ -1,7 +1,5 @@
 """A kubeconfig that cannot be used is reported without its content."""
 
-from __future__ import annotations
-
 import traceback
 
 import pytest

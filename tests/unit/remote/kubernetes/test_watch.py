@@ -1,7 +1,5 @@
 """Listing and watching, with a stand-in for the API."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from queue import Queue

@@ -1,7 +1,5 @@
 """Finding and asking SSH agents: on sockets, and on Windows on named pipes."""
 
-from __future__ import annotations
-
 import os
 import socket
 import sys

@@ -1,7 +1,5 @@
 """Listing the hosts in the user's ssh_config."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

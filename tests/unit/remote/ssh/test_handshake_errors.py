@@ -1,7 +1,5 @@
 """Connection failures before login: sshd penalties and oversized known_hosts files."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from pathlib import Path

@@ -1,7 +1,5 @@
 """known_hosts files in OpenSSH's format."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import hmac

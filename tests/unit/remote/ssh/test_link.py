@@ -3,8 +3,6 @@
 Uses stub transports and explicit times.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable

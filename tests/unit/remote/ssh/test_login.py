@@ -1,7 +1,5 @@
 """Logging in to an in-process SSH server: keys, passwords, host keys, jump hosts and refusals."""
 
-from __future__ import annotations
-
 import getpass
 import logging
 import os

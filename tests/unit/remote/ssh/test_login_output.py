@@ -1,7 +1,5 @@
 """Output from login scripts never ends up in a command's result. Runs against a real OpenSSH server."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from unittest.mock import Mock
 

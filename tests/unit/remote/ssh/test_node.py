@@ -1,7 +1,5 @@
 """Running commands on a node, against an in-process SSH server."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor

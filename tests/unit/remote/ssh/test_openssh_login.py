@@ -1,7 +1,5 @@
 """Logging in like `ssh` does, with a real OpenSSH server, agent and certificates configured through ssh_config."""
 
-from __future__ import annotations
-
 import getpass
 import os
 import re

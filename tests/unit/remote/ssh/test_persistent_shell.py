@@ -1,7 +1,5 @@
 """Queries in the persistent shell behave as if each had its own session. Runs against a real OpenSSH server."""
 
-from __future__ import annotations
-
 import os
 import signal
 import threading

@@ -1,7 +1,5 @@
 """ProxyCommand: connecting through a program, reporting its failures, and leaving no process behind."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil

@@ -1,7 +1,5 @@
 """A round trip to a real OpenSSH server from any workstation system. On Windows, the server runs in WSL."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import socket

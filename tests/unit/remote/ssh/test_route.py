@@ -1,7 +1,5 @@
 """Resolving a node's route: the profile overrides ~/.ssh/config, which overrides the defaults."""
 
-from __future__ import annotations
-
 import getpass
 from pathlib import Path
 

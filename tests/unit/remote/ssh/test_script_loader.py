@@ -1,7 +1,5 @@
 """The loader runs a command exactly as given, and shows sudo only a digest of its script."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

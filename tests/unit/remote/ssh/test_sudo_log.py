@@ -1,7 +1,5 @@
 """What reaches the log of a stand-in for sudo. OpenSSH and the shells are real; the lab tests the real sudo."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor

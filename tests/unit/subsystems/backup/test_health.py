@@ -1,7 +1,5 @@
 """Reading the nodes' jobs, and their problems."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from unittest.mock import MagicMock, Mock

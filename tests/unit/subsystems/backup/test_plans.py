@@ -1,7 +1,5 @@
 """A job's settings, and the plans that apply them."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

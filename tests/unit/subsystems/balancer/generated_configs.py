@@ -1,7 +1,5 @@
 """Generate realistic haproxy.cfg files from a seed, together with their expected meaning."""
 
-from __future__ import annotations
-
 import random
 import shutil
 import subprocess

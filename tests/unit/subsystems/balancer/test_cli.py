@@ -1,7 +1,5 @@
 """`balancer …`: the output and the plans that run. Commands for the nodes are only recorded."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from importlib import import_module

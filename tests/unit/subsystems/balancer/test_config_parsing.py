@@ -1,7 +1,5 @@
 """Parsing hand-written haproxy.cfg files: every byte is preserved, and the meaning is extracted correctly."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.subsystems.balancer.document import HaproxyConfig

@@ -1,7 +1,5 @@
 """Edits to haproxy.cfg change only the lines concerned, and HAProxy accepts the result."""
 
-from __future__ import annotations
-
 import difflib
 import random
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Which probes the frontends and virtual IPs get."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

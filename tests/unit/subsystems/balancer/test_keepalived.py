@@ -2,8 +2,6 @@
 reboot hooks.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from unittest.mock import Mock

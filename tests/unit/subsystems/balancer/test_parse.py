@@ -1,7 +1,5 @@
 """Parsing and merging the output of HAProxy nodes, and the errors for rejected changes."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Load balancer plans: their steps and order, their consequences, and what they reject."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from hashlib import sha256

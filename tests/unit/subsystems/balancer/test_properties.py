@@ -1,7 +1,5 @@
 """Seeded property tests of the HAProxy and keepalived parsers, and of the node scripts that find their files."""
 
-from __future__ import annotations
-
 import random
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The follower's script against a real HAProxy on loopback. The store is a stub; the lab tests use real ones."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import socket

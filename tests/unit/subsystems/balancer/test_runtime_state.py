@@ -1,7 +1,5 @@
 """The running HAProxy: which servers get clients, which files are loaded, and what plans verify."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The load balancer subsystem's interface to the rest of the application."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

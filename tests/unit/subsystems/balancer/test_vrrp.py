@@ -1,7 +1,5 @@
 """Virtual IPs: edits preserve the rest of keepalived.conf, and no plan lets two nodes hold the same address."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

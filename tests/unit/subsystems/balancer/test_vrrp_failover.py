@@ -1,7 +1,5 @@
 """The failover test: its preconditions, the command on the node, and the reported result."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from unittest.mock import Mock
 

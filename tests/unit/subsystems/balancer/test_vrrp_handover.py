@@ -1,7 +1,5 @@
 """A drain moves the node's virtual IPs, and its end restores keepalived's configuration."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Ceph's plans leave the failover volumes alone, and its reports say nothing false about them."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The workaround with which the manager's modules load on Debian 13."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What Ceph's operations refuse, and how their plans protect data."""
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import replace
 from functools import partial

@@ -3,8 +3,6 @@
 The unit and directory names follow ceph-osd@.service and ceph-osd-prestart.sh of Debian's ceph-osd 16.2.15.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 from dataclasses import replace

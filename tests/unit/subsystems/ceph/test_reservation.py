@@ -1,7 +1,5 @@
 """Other pools and images cannot claim the space of the failover volumes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

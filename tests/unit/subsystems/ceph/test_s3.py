@@ -1,7 +1,5 @@
 """What the plans for S3 users and buckets refuse, and how listings, policies and quotas are judged."""
 
-from __future__ import annotations
-
 import configparser
 import json
 import subprocess

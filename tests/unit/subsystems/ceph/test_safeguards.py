@@ -1,7 +1,5 @@
 """Ceph's ports admit the nodes and the named clients, through all changes of the cluster."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The steps that set up Ceph."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from dataclasses import replace

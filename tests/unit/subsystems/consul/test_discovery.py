@@ -1,7 +1,5 @@
 """Finding the agents, their settings and their nodes in the profile."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Problems, events, failure impact and the waits of rolling maintenance."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import combinations
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """Catalog entries that the lab's Consul does not readily produce."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.core.errors import UnexpectedOutput

@@ -1,7 +1,5 @@
 """The commands that change Consul, against a real server on loopback."""
 
-from __future__ import annotations
-
 import gzip
 import json
 from collections.abc import Iterator

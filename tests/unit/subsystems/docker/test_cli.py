@@ -1,7 +1,5 @@
 """`docker …`: the output and the plans that run. Commands for the nodes are only recorded."""
 
-from __future__ import annotations
-
 import io
 import json
 import sys

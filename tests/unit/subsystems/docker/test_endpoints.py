@@ -1,7 +1,5 @@
 """Which published ports are probed, and when a service is in a crash loop."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Results and plans must not promise more than Docker has reported."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from unittest.mock import Mock
 

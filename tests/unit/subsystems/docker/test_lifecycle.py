@@ -1,7 +1,5 @@
 """The swarm steps for a node that joins, is drained or leaves."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.cluster.membership.lifecycle_steps import merge_lifecycle_steps

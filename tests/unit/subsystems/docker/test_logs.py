@@ -1,7 +1,5 @@
 """Container logs as Docker's API streams them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 import pytest

@@ -1,7 +1,5 @@
 """Predicting where tasks can run, following Docker's scheduler."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

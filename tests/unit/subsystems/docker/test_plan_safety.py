@@ -1,7 +1,5 @@
 """Plans are marked safe or reversible only if that is true for the actual container, service or swarm."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

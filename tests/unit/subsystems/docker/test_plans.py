@@ -1,7 +1,5 @@
 """Docker plans: their steps, their consequences, and what they reject."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

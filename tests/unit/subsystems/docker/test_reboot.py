@@ -1,7 +1,5 @@
 """The reboot check for Docker: what would not come back, or could not start on another node."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Converting service specs to and from Docker's API and command line. tests/lab checks them against a real daemon."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 

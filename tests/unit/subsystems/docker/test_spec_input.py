@@ -1,7 +1,5 @@
 """Parsing service settings from user input in the syntax of Docker's own options, and reporting invalid lines."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

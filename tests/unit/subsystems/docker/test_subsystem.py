@@ -1,7 +1,5 @@
 """The Docker subsystem's interface to the rest of the application."""
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import replace
 from itertools import chain

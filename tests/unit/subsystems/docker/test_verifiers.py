@@ -1,7 +1,5 @@
 """Docker's postconditions hold for the desired result, but not for the state before the change."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any

@@ -1,7 +1,5 @@
 """Tests that the earlier names of renamed `etcd` commands and options still work, but are not listed."""
 
-from __future__ import annotations
-
 import argparse
 
 import pytest

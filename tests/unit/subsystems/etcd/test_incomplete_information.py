@@ -1,7 +1,5 @@
 """Information that etcd withholds, or that cannot be matched to a node, must not be taken for an answer."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """Tests of building the etcd state from the members' replies, and of its problems and events."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The number of online members is the same in the summary, the sidebar, the tile and the topology."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.core.impact import FailureScenario

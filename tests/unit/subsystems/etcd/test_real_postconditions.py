@@ -1,7 +1,5 @@
 """Tests against a real etcd that each postcondition fails before its command has run and holds afterwards."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """etcd's probes and the reboot check's test write, against real members."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 

@@ -1,7 +1,5 @@
 """Tests of replanning etcd's plans with the current members, users and roles."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from types import SimpleNamespace
 

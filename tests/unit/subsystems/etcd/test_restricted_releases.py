@@ -1,7 +1,5 @@
 """Tests with etcd releases that hide information from non-root users, emulated by a proxy before a real member."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 

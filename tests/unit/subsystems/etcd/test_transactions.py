@@ -1,7 +1,5 @@
 """Tests of formatting, parsing and running transactions in the syntax of `etcdctl txn`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """New bricks are named so that the volume's clients can resolve them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.subsystems.gluster.client_health import client_problems

@@ -1,7 +1,5 @@
 """The gluster client's node selection, locking and retries."""
 
-from __future__ import annotations
-
 import threading
 
 import pytest

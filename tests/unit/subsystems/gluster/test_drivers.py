@@ -1,7 +1,5 @@
 """The names and arguments that plans store fit the registered checks and task waiters."""
 
-from __future__ import annotations
-
 from nasclustergui.core.check_args import to_args
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.drivers import CHECK_TABLE, task_waiters_by_name

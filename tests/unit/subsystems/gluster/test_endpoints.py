@@ -1,7 +1,5 @@
 """Which probes a volume has, when their failures affect clients, and which cause is named."""
 
-from __future__ import annotations
-
 import sys
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Progress and time estimates for rebalances and heals."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """The health problems, the storage page and the quorum panel agree on the effect of one more node failure."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import combinations
 

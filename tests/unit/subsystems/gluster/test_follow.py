@@ -1,7 +1,5 @@
 """Following rebalances, heals and brick starts: progress, outcomes and errors along the way."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """A full brick does not count towards the quorum of a write."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The problems and timeline events of the pool."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.core.events import Action, Severity

@@ -1,7 +1,5 @@
 """Validation of the names, paths and layout of a new volume, and automatic brick placement."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from dataclasses import replace

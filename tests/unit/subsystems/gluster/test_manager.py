@@ -1,7 +1,5 @@
 """GlusterManager against a fake pool: reading the state, checking preconditions and handling faults."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Finding the bricks that are missing changes, from the extended attributes of entries pending heal."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.subsystems.gluster.commands import MAX_INSPECTED_ENTRIES

@@ -1,7 +1,5 @@
 """Tests of what a node's page says about its bricks."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.core.profile import Profile

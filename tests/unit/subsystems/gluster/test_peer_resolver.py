@@ -1,7 +1,5 @@
 """Matching the node names of the profile to the host names that the pool uses."""
 
-from __future__ import annotations
-
 import subprocess
 import threading
 from collections.abc import Mapping

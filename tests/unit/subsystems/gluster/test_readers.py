@@ -1,7 +1,5 @@
 """Replanning GlusterFS plans with the current volume, clients, snapshots and peers."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """A volume that refuses writes is one critical problem. Options that restrict writes are only stated."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

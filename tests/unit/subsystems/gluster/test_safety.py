@@ -1,7 +1,5 @@
 """The impact of node failures, for every quorum rule measured on a real cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Capacity of volumes whose bricks share a file system, and nearly full volumes."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.machines.model import NodesState

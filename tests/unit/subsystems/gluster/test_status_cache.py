@@ -1,7 +1,5 @@
 """When the status cache refreshes the brick status."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

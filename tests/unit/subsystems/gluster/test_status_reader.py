@@ -1,7 +1,5 @@
 """Lock-free node samples, and when the status reader still takes the GlusterFS lock."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Thin arbiters, which break the tie between two replicas and appear only in the plain `volume info` output."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

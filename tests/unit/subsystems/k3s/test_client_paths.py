@@ -1,7 +1,5 @@
 """What clients would notice: services, ingresses, schedules, restarts, and pods that would not be replaced."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """How pods and workloads are judged, and the problems and events that follow."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Kubernetes nodes that are not checked, and the servers that are offered for the profile."""
 
-from __future__ import annotations
-
 from nasclustergui.machines.daemons.coverage import CoverageGapKind, DaemonInventory
 from nasclustergui.machines.daemons.detection import ServiceDetection
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons

@@ -1,7 +1,5 @@
 """Failure simulation, the reboot check and the recovery after a reboot."""
 
-from __future__ import annotations
-
 import random
 from dataclasses import replace
 from itertools import combinations

@@ -1,7 +1,5 @@
 """Merging and continuing logs, with a stand-in for the API."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from unittest.mock import Mock
 

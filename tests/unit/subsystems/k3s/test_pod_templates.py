@@ -1,7 +1,5 @@
 """What the settings of a pod template mean for a reboot and for a drain."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

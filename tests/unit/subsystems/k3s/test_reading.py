@@ -1,7 +1,5 @@
 """Parsing, listing and finding the objects that upstream Kubernetes returned in the lab."""
 
-from __future__ import annotations
-
 import copy
 import json
 import random

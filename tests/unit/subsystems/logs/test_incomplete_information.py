@@ -1,7 +1,5 @@
 """Logs must not go missing unnoticed."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from functools import partial
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """The node script that reports brick status to Prometheus, using only glusterd's files."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator

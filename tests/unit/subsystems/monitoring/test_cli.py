@@ -1,7 +1,5 @@
 """The `monitoring` commands: their output and the plans they would run, against a fake cluster."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

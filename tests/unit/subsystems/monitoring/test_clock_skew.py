@@ -1,7 +1,5 @@
 """A real Prometheus with the managed configuration sees the metrics of fake nodes whose clocks are wrong."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import socket

@@ -1,7 +1,5 @@
 """The collectors for the network, Ceph, certificates, failover volumes and the disks of bricks."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Existing servers on loopback: a real Prometheus, a real VictoriaMetrics and the fake Loki."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import shutil

@@ -1,7 +1,5 @@
 """The events that monitoring derives from two readings."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from nasclustergui.subsystems.monitoring import health

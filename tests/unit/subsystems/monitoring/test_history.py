@@ -1,7 +1,5 @@
 """Metric history from recordings and from a fake Prometheus."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import closing
 from datetime import datetime

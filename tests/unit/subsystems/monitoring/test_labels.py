@@ -1,7 +1,5 @@
 """Each series is a separate alert, belongs to the right node, and is compared with the exact threshold."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Parse responses of Prometheus 2.42, Alertmanager 0.25 and a node, as recorded in the lab, and malformed ones."""
 
-from __future__ import annotations
-
 import json
 import math
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Prometheus setup plans leave unmanaged components alone and add only what is missing."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

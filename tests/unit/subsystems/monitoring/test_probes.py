@@ -1,7 +1,5 @@
 """The probes that the nodes run for Prometheus: which ones, where, and what the collector reports."""
 
-from __future__ import annotations
-
 import json
 import runpy
 import socket

@@ -1,7 +1,5 @@
 """Chart values of volumes, etcd, load balancers and containers, from the current state and from recorded ones."""
 
-from __future__ import annotations
-
 import math
 from contextlib import closing
 from dataclasses import replace

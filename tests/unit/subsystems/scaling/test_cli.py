@@ -1,7 +1,5 @@
 """The `scaling` commands: their output and the plans they would run."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from importlib import import_module

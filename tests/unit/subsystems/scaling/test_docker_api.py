@@ -1,7 +1,5 @@
 """The engine uses the Docker API version of the daemon, played here by a fake."""
 
-from __future__ import annotations
-
 import json
 import socketserver
 import sys

@@ -1,7 +1,5 @@
 """The node engine against real etcd and Consul: each decision is applied once, whichever engine dies midway."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """How scaling is reported: problems, events, schedules and status texts."""
 
-from __future__ import annotations
-
 import json
 import time
 from dataclasses import replace

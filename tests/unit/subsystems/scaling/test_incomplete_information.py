@@ -1,7 +1,5 @@
 """An engine that does not report counts neither as absent nor as healthy."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.core.errors import InvalidInput

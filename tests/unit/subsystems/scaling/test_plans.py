@@ -1,7 +1,5 @@
 """When the scaling rules add or remove replicas, and the plans for policies and engines."""
 
-from __future__ import annotations
-
 import calendar
 import math
 import time

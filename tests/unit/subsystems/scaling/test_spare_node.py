@@ -1,7 +1,5 @@
 """A node is reported as dispensable only if that was true for a week and nothing depends on it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Volume options that hide changes from the clients of other nodes are reported, and tuning corrects them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Converting a share's parameters for a volume of the other kind."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

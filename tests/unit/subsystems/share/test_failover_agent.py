@@ -1,7 +1,5 @@
 """The decisions of the agent for failover volumes, against a stand-in for Ceph. tests/lab runs it with the real one."""
 
-from __future__ import annotations
-
 import sys
 from datetime import timedelta
 from unittest.mock import MagicMock

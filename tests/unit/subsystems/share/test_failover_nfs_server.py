@@ -1,7 +1,5 @@
 """What the holder of a failover volume gives its NFS server. tests/lab runs the server itself."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 from dataclasses import replace

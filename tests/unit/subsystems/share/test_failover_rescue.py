@@ -1,7 +1,5 @@
 """When a rescue is offered, and how its program finds objects and shares. tests/lab runs it with a real Ceph."""
 
-from __future__ import annotations
-
 import errno
 from dataclasses import replace
 from pathlib import Path

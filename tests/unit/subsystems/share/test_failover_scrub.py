@@ -1,7 +1,5 @@
 """The schedule and the results of a failover volume's scrubs. tests/lab runs them on a damaged btrfs."""
 
-from __future__ import annotations
-
 import json
 import time
 from dataclasses import asdict, replace

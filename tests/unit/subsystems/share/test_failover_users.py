@@ -1,7 +1,5 @@
 """Which processes the agent ends before it unmounts a failover volume, in a stand-in for /proc."""
 
-from __future__ import annotations
-
 import os
 import signal
 from pathlib import Path

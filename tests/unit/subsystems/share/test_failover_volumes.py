@@ -1,7 +1,5 @@
 """What the application makes of failover volumes: their status, their plans, and the shares on them."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The settings, plans and verdicts of imports. `lab/share_import_program` tests the program on the nodes."""
 
-from __future__ import annotations
-
 import runpy
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """A group can be entered without "@", unless the name may also be a user's."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The names that imported files get."""
 
-from __future__ import annotations
-
 import runpy
 from unicodedata import normalize
 

@@ -1,7 +1,5 @@
 """What keeps its restrictions in an import, for sources that the lab lacks. See `lab/share_import_permissions`."""
 
-from __future__ import annotations
-
 import struct
 import sys
 from typing import Any

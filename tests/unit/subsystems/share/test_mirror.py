@@ -1,7 +1,5 @@
 """The pass that copies a moving share, between two local directories."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

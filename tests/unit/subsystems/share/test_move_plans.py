@@ -1,7 +1,5 @@
 """The plans and problems of a share's move. `lab/failover_move` runs them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

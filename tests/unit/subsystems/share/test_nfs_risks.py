@@ -1,7 +1,5 @@
 """Exports that lose updates or bypass a share need an acceptance, but only when they are new or widened."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """How shares get previous versions within today's rights, and what `cluster upgrade` does for earlier ones."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

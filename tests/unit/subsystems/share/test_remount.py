@@ -1,7 +1,5 @@
 """Mounts with caches are reported, and remounted on one node at a time."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from dataclasses import replace

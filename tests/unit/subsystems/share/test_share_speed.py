@@ -1,7 +1,5 @@
 """The plans that measure and tune a share, and the results of a measurement."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """Snapshots and size limits on failover volumes: the plans, the problems, and when the nodes' timer acts."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Samba settings that break locks or flushes are reported, and tuning corrects them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

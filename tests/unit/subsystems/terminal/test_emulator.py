@@ -2,8 +2,6 @@
 screens.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.subsystems.terminal.emulator.cells import (

@@ -1,7 +1,5 @@
 """Searching and selecting terminal text, and parsing the shell's processes and directories."""
 
-from __future__ import annotations
-
 from nasclustergui.subsystem import NodeComponent
 from nasclustergui.subsystems.terminal.emulator.terminal import TerminalEmulator
 from nasclustergui.subsystems.terminal.find import (

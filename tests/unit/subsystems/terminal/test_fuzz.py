@@ -2,8 +2,6 @@
 nothing.
 """
 
-from __future__ import annotations
-
 from unittest.mock import patch
 
 import pytest

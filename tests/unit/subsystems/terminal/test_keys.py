@@ -1,7 +1,5 @@
 """The encoding of keys, mouse events and pasted text, as in the terminfo entry xterm-256color."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.subsystems.terminal import keys

@@ -3,8 +3,6 @@
 Each recording (80 × 24, TERM=xterm-256color) comes with the screen that tmux 3.3 captured after the same bytes.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

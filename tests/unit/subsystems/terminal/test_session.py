@@ -1,7 +1,5 @@
 """A terminal session with a fake shell: output, input, exits, lost connections, reconnects and the audit log."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Every colour pair that the application draws has enough contrast."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.ui.theme.tokens import SERIES_COLORS, THEMES, contrast_failures, contrast_ratio

@@ -1,7 +1,5 @@
 """The dialog that checks a machine and adds it to the profile, ready to join the pool and etcd."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -3,8 +3,6 @@
 That login is for the heartbeat, the systemd service that keeps a node's registration in etcd alive.
 """
 
-from __future__ import annotations
-
 import contextlib
 import secrets
 from collections import deque

@@ -1,7 +1,5 @@
 """The dialogs for joining a node and for its heartbeat service. Both inspect the node first and produce a plan."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from PySide6.QtCore import QSize

@@ -1,7 +1,5 @@
 """The form for the Consul token of a node's heartbeat."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QLineEdit, QWidget
 

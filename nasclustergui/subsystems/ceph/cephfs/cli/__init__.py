@@ -1,7 +1,5 @@
 """The parser of the `ceph fs` commands."""
 
-from __future__ import annotations
-
 import argparse
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The handlers of the `ceph fs` commands that make changes."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable, Sequence
 from functools import partial

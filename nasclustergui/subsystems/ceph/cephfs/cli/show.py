@@ -1,7 +1,5 @@
 """Handlers of the `ceph fs` commands that only read. They fail instead of printing a list that could not be read."""
 
-from __future__ import annotations
-
 import shlex
 from argparse import Namespace
 from collections.abc import Sequence

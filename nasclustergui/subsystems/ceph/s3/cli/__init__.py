@@ -1,7 +1,5 @@
 """The parser of `ceph s3 user`, `key`, `bucket`, `rule` and `connection`."""
 
-from __future__ import annotations
-
 import argparse
 from functools import partial
 

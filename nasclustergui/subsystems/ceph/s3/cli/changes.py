@@ -1,7 +1,5 @@
 """The handlers of the `ceph s3` commands that change users, keys, buckets and rules."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Callable
 from dataclasses import replace

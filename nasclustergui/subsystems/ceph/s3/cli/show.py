@@ -1,7 +1,5 @@
 """The handlers of the `ceph s3` commands that only read users and buckets."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """The dialogs for creating, changing and deleting a bucket, and for its expiry rules."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QSpinBox

@@ -1,7 +1,5 @@
 """Show the settings for S3 clients and, once, the secret of a new key."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The quota in the form of a user or a bucket."""
 
-from __future__ import annotations
-
 import re
 
 from PySide6.QtWidgets import QLineEdit

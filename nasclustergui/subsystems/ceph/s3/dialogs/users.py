@@ -1,7 +1,5 @@
 """The dialogs for creating and changing an S3 user."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QLineEdit, QSpinBox
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The certificates of the endpoints, the profile and the nodes, with the actions that need the CA."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Columns and rows of the user, role and certificate tables."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The Access tab: the authentication and login status, and tables of users, roles and certificates."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QSize

@@ -1,7 +1,5 @@
 """Runs the `certificates` commands."""
 
-from __future__ import annotations
-
 import math
 import os
 from argparse import Namespace

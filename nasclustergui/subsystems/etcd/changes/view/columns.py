@@ -1,7 +1,5 @@
 """The columns of the History and Compare tabs."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
 from nasclustergui.keyvalue.changes.diff import summarize_value

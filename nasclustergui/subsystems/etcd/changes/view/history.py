@@ -1,7 +1,5 @@
 """The views for the history of a key and for comparing a prefix at two revisions."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QItemSelectionModel, QRegularExpression, Signal
 from PySide6.QtGui import QRegularExpressionValidator
 from PySide6.QtWidgets import QLineEdit, QWidget

@@ -1,7 +1,5 @@
 """The tabs Changes, History, Compare and Import/export, and the links between them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtCore import QObject

@@ -3,8 +3,6 @@
 A held lease is a lease, lock or candidacy that this window keeps alive.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The Coordination tab: the cluster lock's status and four tables, refreshed every two seconds while visible."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The member table, the status texts of a member, and the banner for cluster-wide problems."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext

@@ -1,7 +1,5 @@
 """The Members tab: the member table, the card of the selected member, and their actions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from PySide6.QtWidgets import QWidget

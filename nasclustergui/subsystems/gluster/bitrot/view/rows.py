@@ -1,7 +1,5 @@
 """Table rows for bitrot detection: one per node's scrubber, with its corrupted files as children."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.bitrot.model import CorruptedFile, NodeScrubStatus, ScrubStatus

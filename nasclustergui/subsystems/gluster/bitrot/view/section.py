@@ -1,7 +1,5 @@
 """The Bitrot section of a volume: the scrubbers on its nodes, their findings, and healing corrupted files."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from nasclustergui.core.errors import NasError

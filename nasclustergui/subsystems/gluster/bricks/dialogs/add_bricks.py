@@ -1,7 +1,5 @@
 """Dialogs that add bricks to an existing volume: whole sets, more replicas or an arbiter."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QWidget
 
 from nasclustergui.core.i18n import _, ngettext

@@ -1,7 +1,5 @@
 """The dialog that removes bricks: whole sets after migrating their files, or one replica from every set."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Table rows for the clients of a volume: one per host, with its mounts and programs as children."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, ngettext

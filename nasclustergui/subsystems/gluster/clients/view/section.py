@@ -1,7 +1,5 @@
 """The Clients section of a volume: connected hosts and processes and their traffic. Read on demand only."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QCheckBox
 
 from nasclustergui.core.clock import collect_response_timestamps, oldest_response_timestamp, wall_time

@@ -1,7 +1,5 @@
 """The drop target for the replacement disk, which can also be selected with the keyboard."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from PySide6.QtCore import QRectF, Qt, Signal

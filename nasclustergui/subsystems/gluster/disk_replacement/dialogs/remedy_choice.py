@@ -1,7 +1,5 @@
 """The wizard's choice of remedy: restart the brick, reset it at the same path, or move it to another disk."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtCore import QSignalBlocker, Signal

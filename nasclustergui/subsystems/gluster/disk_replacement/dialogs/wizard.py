@@ -1,7 +1,5 @@
 """The wizard for replacing a failed disk. If it is reopened, it continues from the current state of the brick."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from enum import StrEnum

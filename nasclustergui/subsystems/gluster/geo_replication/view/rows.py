@@ -1,7 +1,5 @@
 """Table rows for geo-replication: one per session, with the workers of its bricks as children."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import _, ngettext

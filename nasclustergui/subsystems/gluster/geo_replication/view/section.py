@@ -1,7 +1,5 @@
 """The Geo-replication section of a volume: its sessions, their workers, and the actions on them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from nasclustergui.core.errors import NasError

@@ -1,7 +1,5 @@
 """The self-heal section of a volume: pending heals, why they aren't progressing, and what to do."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from nasclustergui.core.clock import wall_time

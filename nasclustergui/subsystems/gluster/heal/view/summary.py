@@ -1,7 +1,5 @@
 """The key figures and the backlog chart above the heal tables."""
 
-from __future__ import annotations
-
 import math
 
 from PySide6.QtWidgets import QWidget

@@ -1,7 +1,5 @@
 """The heal tables: bricks, pending entries and the daemons' recent crawls."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The card that shows one option's help and value and accepts a new value."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSignalBlocker, Qt, Signal
 from PySide6.QtWidgets import QComboBox
 

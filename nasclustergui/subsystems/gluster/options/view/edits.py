@@ -1,7 +1,5 @@
 """Option changes that the user has staged but not yet applied."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Table rows for options, grouped by name prefix, and for staged changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from nasclustergui.core.i18n import _, ngettext

@@ -1,7 +1,5 @@
 """The list of options, the card for the selected one, and the staged changes that are applied in one plan."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The Peers section: view, add, name, remove and repair the peers of the pool."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from nasclustergui.core.clock import is_playback

@@ -1,7 +1,5 @@
 """The table of peers, and the card with the details of the selected one."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from PySide6.QtWidgets import QWidget

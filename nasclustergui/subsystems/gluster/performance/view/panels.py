@@ -1,7 +1,5 @@
 """The two panels of the Performance section: profiling results and the busiest files."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtCore import QRectF, Qt

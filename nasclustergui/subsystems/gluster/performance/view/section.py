@@ -1,7 +1,5 @@
 """The Performance section of a volume: on-demand profiling and the busiest files."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.clock import wall_time

@@ -1,7 +1,5 @@
 """The rebalance section of a volume: progress per node, remaining time, and the result of the last run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The rebalance tables: progress per node, and the files that were not migrated, read from the logs on request."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The replaced copies in the command `gluster volume verify`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Sequence
 

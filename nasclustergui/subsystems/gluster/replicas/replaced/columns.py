@@ -1,7 +1,5 @@
 """The table of replaced copies, shared by the window and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import exact_time
 from nasclustergui.subsystems.gluster.replicas.replaced.model import ReplacedCopy

@@ -1,7 +1,5 @@
 """A copy that a repair has saved. The field names and values are those of the nodes' lists."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

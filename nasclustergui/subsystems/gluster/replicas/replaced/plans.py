@@ -1,7 +1,5 @@
 """Plan to put replaced copies back into the volume, and to acknowledge them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Read the nodes' lists of replaced copies."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

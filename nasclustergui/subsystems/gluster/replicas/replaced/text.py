@@ -1,7 +1,5 @@
 """Describe replaced copies, for the window and the command line."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_size

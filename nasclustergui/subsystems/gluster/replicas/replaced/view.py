@@ -1,7 +1,5 @@
 """The Replaced copies tab of a volume: what repairs have removed or replaced."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable

@@ -1,7 +1,5 @@
 """The plan that changes the snapshot limits and settings of a volume or the pool."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput

@@ -1,7 +1,5 @@
 """The plan that creates snapshots."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.errors import InvalidInput

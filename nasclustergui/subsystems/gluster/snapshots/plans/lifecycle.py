@@ -1,7 +1,5 @@
 """Plans that activate, deactivate, clone and delete snapshots."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import AlreadyInEffect, NameTaken
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext

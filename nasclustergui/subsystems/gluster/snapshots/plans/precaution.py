@@ -1,7 +1,5 @@
 """The snapshot that another subsystem takes before a risky change."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass
 

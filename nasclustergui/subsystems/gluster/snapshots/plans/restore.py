@@ -1,7 +1,5 @@
 """The plan that restores a volume from a snapshot."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences

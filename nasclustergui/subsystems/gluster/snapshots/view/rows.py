@@ -1,7 +1,5 @@
 """Table rows for volumes with their schedules and snapshots, and the detail card for the selected row."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """The Snapshots sections of the pool and of a volume: snapshots and schedules by volume, and the actions on them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The panel that compares the copies of one entry, and the dialog that shows where two of them differ."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from PySide6.QtCore import QSize, Signal

@@ -1,7 +1,5 @@
 """The bar for selecting the resolution policy, with the buttons that propose a plan."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from PySide6.QtCore import Signal

@@ -1,7 +1,5 @@
 """The rows of the entry table and the comparison table. No Qt."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The split-brain section: the entries with a preview of the policy's effect, and the selected entry's copies."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial

@@ -4,8 +4,6 @@ With one set, GlusterFS does not record which set has a directory's valid attrib
 client "heals" the directories that it has in its cache to root and mode 000.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

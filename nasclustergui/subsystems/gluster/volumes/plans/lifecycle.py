@@ -1,7 +1,5 @@
 """Plans that start, stop, delete, rebalance and heal volumes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

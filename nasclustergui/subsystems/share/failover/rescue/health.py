@@ -1,7 +1,5 @@
 """The offer of a rescue, and what the status says while one runs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import InvalidInput

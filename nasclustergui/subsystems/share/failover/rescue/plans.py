@@ -1,7 +1,5 @@
 """Plan to start and to end a rescue. Both can be repeated. No I/O."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """Which node a rescue can run on, or runs on. No I/O."""
 
-from __future__ import annotations
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.share.model import CtdbFlag, ShareNode, ShareState

@@ -1,7 +1,5 @@
 """The command `failover-volume scrub`."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit

@@ -1,7 +1,5 @@
 """The dialog for a failover volume's scrub schedule."""
 
-from __future__ import annotations
-
 from PySide6.QtCore import QSize
 
 from nasclustergui.core.i18n import _

@@ -1,7 +1,5 @@
 """The problems that a failover volume's scrubs reveal or have."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Plan to start, stop and schedule the scrub of a failover volume. No I/O."""
 
-from __future__ import annotations
-
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity

@@ -1,7 +1,5 @@
 """The texts about a failover volume's scrubs, for its table, its problems and the Protection page."""
 
-from __future__ import annotations
-
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_day_and_time, short_time

@@ -1,7 +1,5 @@
 """The tab in which the mapping of users and groups is corrected."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 

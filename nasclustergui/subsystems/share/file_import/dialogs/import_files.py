@@ -1,7 +1,5 @@
 """The dialog that leads a share's import from its source to the switch."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

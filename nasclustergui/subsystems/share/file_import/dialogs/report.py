@@ -1,7 +1,5 @@
 """The tab with the findings of the last run."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import _

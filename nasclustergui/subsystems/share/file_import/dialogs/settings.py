@@ -1,7 +1,5 @@
 """The tab with the source and the settings of an import."""
 
-from __future__ import annotations
-
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QSpinBox, QWidget
 
 from nasclustergui.core.errors import InvalidInput

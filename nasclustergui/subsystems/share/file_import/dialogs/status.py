@@ -1,7 +1,5 @@
 """The tab that shows an import's progress and results, the steps of the switch, and how people connect afterwards."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from PySide6.QtWidgets import QCheckBox

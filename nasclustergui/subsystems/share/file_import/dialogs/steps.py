@@ -1,7 +1,5 @@
 """The words for the stages and steps of the dialog."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, pgettext

@@ -1,7 +1,5 @@
 """Tests of the Access tab with prepared data. See tests/lab/test_window_access.py for a real etcd."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from pathlib import Path

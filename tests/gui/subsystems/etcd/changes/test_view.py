@@ -1,7 +1,5 @@
 """Tests of the Changes tab with an in-memory store."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

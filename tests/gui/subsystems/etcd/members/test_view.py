@@ -1,7 +1,5 @@
 """Tests of the Members tab with prepared states."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any

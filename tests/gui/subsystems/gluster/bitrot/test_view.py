@@ -1,7 +1,5 @@
 """The Bitrot and Geo-replication sections without a cluster: rows, disabled actions and stale values."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from unittest.mock import Mock

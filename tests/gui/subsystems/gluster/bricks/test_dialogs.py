@@ -1,7 +1,5 @@
 """The dialogs that remove bricks and change the replica count, and how the page shows a removal."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The layout draft and its assessment: slot assignment, missing disks and fault tolerance."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.subsystems.gluster.dialogs.assessment import (

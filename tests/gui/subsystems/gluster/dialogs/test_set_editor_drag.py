@@ -1,7 +1,5 @@
 """Drag and drop in the set editor, with synthetic events and, given an X server, with a real mouse."""
 
-from __future__ import annotations
-
 import subprocess
 
 import pytest

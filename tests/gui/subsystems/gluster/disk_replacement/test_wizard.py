@@ -1,7 +1,5 @@
 """The failed-disk wizard with fake nodes: its diagnosis, the remedies it offers or refuses, and the resulting plan."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path

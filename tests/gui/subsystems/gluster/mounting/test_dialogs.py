@@ -1,7 +1,5 @@
 """The mount instructions: where they are offered and what they copy to the clipboard."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """The Options section of a volume and of the pool, driven through its widgets against recorded gluster output."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

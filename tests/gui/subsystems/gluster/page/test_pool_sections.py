@@ -1,7 +1,5 @@
 """The peers, clients, quorum and performance sections with sample data, in both themes and widths."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from unittest.mock import patch

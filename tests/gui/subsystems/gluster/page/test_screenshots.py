@@ -1,7 +1,5 @@
 """Screenshots of the storage page and its dialogs with realistic data, for visual review."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The GlusterFS page, operated by keyboard and mouse."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The rows, labels, progress bars and actions derived from a pool state."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

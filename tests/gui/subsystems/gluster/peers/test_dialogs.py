@@ -1,7 +1,5 @@
 """The add-peer dialog shows only the check results of the host that is currently entered."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The Quotas section of a volume, driven through its widgets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The rebalance section, operated like a user would, with a fake background reader."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from dataclasses import replace

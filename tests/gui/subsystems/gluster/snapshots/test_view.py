@@ -1,7 +1,5 @@
 """The Snapshots section without a cluster: rows, disabled actions, dialogs and stale values."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import cast
 

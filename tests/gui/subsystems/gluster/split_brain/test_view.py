@@ -1,7 +1,5 @@
 """The split-brain section, operated like a user would, with a fake background reader."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The dialogs for creating and expanding volumes, operated by keyboard and mouse."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

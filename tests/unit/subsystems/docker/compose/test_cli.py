@@ -1,7 +1,5 @@
 """`docker stack …`: how files are located, and what is saved about a deployment."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`.env` and env_file. The expected values are those of `docker compose config` and `docker stack config`."""
 
-from __future__ import annotations
-
 import random
 from contextlib import suppress
 

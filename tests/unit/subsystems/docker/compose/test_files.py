@@ -1,7 +1,5 @@
 """Compose files: numbers, variables, newer Docker versions, override files, and the saved source."""
 
-from __future__ import annotations
-
 import copy
 import json
 import random

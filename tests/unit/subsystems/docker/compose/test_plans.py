@@ -1,7 +1,5 @@
 """What a stack deployment compares, sends and verifies."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Compose files: how Docker interprets them, what it rejects or ignores, and the plans that deploy them."""
 
-from __future__ import annotations
-
 import json
 import random
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Tests of permission descriptions, access control plans and certificate expiry. They need no etcd."""
 
-from __future__ import annotations
-
 import threading
 from dataclasses import replace
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """Tests of users, roles and authentication against a real etcd with TLS."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

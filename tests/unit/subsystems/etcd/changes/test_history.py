@@ -1,7 +1,5 @@
 """Tests of the live feed, diffs, key history, comparisons and restores, without a server."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Tests of reading, planning and holding leases, locks and elections, and of heartbeat ages."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """Tests of the recovery and maintenance plans, and of reading a node's etcd settings."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

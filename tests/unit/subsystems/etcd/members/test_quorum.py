@@ -1,7 +1,5 @@
 """Tests of quorum and fault tolerance before and after membership changes."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.core.errors import PlanOutdated

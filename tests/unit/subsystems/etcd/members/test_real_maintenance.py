@@ -1,7 +1,5 @@
 """Tests of NOSPACE recovery, compaction, defragmentation and snapshots against a real etcd."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import subprocess

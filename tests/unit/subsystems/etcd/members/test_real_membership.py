@@ -1,7 +1,5 @@
 """Tests of adding, promoting and removing members and transferring leadership, against a real etcd."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Tests of writing the role key without losing its lease, and of the preconditions for removing a member."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests of a new member's settings, the preflight checks, and the promotion and demotion plans."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """Tests of inspecting a node before its promotion: etcd installation, files and connectivity."""
 
-from __future__ import annotations
-
 import base64
 import socket
 import subprocess

@@ -1,7 +1,5 @@
 """Bitrot: parsing the scrub status, verifying copies, and plans that never remove the only good copy."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """Brick paths: the inspection script on a real file system, its output, and the steps that rename old directories."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from dataclasses import replace

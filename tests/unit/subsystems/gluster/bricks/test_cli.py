@@ -1,7 +1,5 @@
 """`gluster volume remove-brick` accepts GlusterFS's own syntax and builds the matching plans."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 

@@ -2,8 +2,6 @@
 copies.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext

@@ -1,7 +1,5 @@
 """Detecting bricks that hold the only good copy of an entry."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

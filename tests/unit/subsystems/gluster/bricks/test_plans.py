@@ -1,7 +1,5 @@
 """Plans that shrink a volume or change its replica count: their commands, validation and consequences."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

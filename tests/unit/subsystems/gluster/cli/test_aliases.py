@@ -1,7 +1,5 @@
 """Earlier spellings of `gluster` commands keep working, but are not listed in the help."""
 
-from __future__ import annotations
-
 import argparse
 
 import pytest

@@ -1,7 +1,5 @@
 """JSON output keeps its keys where the model's fields have other names."""
 
-from __future__ import annotations
-
 import json
 from argparse import Namespace
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Commands that report on bricks wait for the brick status, because no later poll would deliver it."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from importlib import import_module
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """Clients of a volume: classifying and grouping them, and naming them in plans that make the volume unavailable."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

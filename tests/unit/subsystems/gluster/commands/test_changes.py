@@ -1,7 +1,5 @@
 """Job output summarizes GlusterFS responses as text and never shows XML."""
 
-from __future__ import annotations
-
 import shlex
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """XML parsing accepts only complete documents, and never fetches or expands anything."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Fuzz the parsers with corrupted responses. They may only raise the application's own errors."""
 
-from __future__ import annotations
-
 import contextlib
 
 import pytest

@@ -1,7 +1,5 @@
 """The parsers, tested with recorded GlusterFS output."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.core.errors import UnexpectedOutput

@@ -1,7 +1,5 @@
 """Classification of gluster CLI responses as success, rejection or unexpected output."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.core.command import Command, Result

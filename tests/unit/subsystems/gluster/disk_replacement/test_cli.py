@@ -1,7 +1,5 @@
 """The output of `gluster volume failed-disk`."""
 
-from __future__ import annotations
-
 import json
 from argparse import Namespace
 from dataclasses import replace

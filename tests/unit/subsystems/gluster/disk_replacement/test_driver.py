@@ -1,7 +1,5 @@
 """Disk replacement: the checks before each step, and following and verifying the heal."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Disk replacement: parsing a node's output, the diagnosis, and the plans."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Geo-replication: parsing recorded output, distinguishing "no sessions" from a failure, and plans."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The text output of `gluster volume heal`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Self-heal: the backlog history, the roles of the bricks, and every cause that the diagnosis can report."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from dataclasses import replace

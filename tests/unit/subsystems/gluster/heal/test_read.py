@@ -1,7 +1,5 @@
 """Parsing heal information from recorded and from corrupted output."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

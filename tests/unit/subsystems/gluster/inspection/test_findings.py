@@ -1,7 +1,5 @@
 """What the bricks store about quotas, corruption and their disks, and the problems that follow from it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Hung bricks, clients that lost a brick, and pending heals that no daemon processes."""
 
-from __future__ import annotations
-
 import json
 import socket
 import subprocess

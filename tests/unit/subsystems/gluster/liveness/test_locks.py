@@ -1,7 +1,5 @@
 """Locked files that have lost a brick to an earlier restart."""
 
-from __future__ import annotations
-
 import pytest
 
 from nasclustergui.core.impact import Harm

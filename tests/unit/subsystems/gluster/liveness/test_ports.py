@@ -1,7 +1,5 @@
 """Brick ports that other nodes cannot connect to. tests/lab/test_gluster_daemons.py uses a real firewall."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 import sys

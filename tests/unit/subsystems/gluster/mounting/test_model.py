@@ -1,7 +1,5 @@
 """The generated fstab line and systemd unit can be used unchanged."""
 
-from __future__ import annotations
-
 import configparser
 
 import pytest

@@ -1,7 +1,5 @@
 """`gluster volume get|set|reset|options|quota` against recorded output: what is printed and which plans run."""
 
-from __future__ import annotations
-
 import json
 import re
 from argparse import Namespace

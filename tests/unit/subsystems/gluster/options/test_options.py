@@ -1,7 +1,5 @@
 """Options: parsing, the plans for changes, and which values are rejected or warned about."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Peer queries, precondition checks and waiting, against a fake pool."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Peers: the checks before adding a host, the diagnosis of rejected peers, and the plans."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

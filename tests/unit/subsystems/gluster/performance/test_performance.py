@@ -1,7 +1,5 @@
 """`volume profile` and `volume top`: recorded output, differences between readings, and plans."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

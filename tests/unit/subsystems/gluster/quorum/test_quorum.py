@@ -1,7 +1,5 @@
 """The quorum status of each volume type, and the plans that change the rules."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

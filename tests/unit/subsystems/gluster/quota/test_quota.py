@@ -1,7 +1,5 @@
 """Quotas: parsing the lists, the plans for changes, and their preconditions."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from unittest.mock import Mock

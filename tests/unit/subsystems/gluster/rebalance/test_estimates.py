@@ -1,7 +1,5 @@
 """Replay recorded rebalances and heals, and compare the estimate after 30 % of their duration with the actual time."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Rebalance: parsing the nodes' state, the findings, the history, and the plans for orphaned or stale runs."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Snapshots: parsing recorded output, plans, schedules, and the schedule script."""
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`gluster volume split-brain` finds the specified entries and never reports an unknown state as clean."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 from typing import Any

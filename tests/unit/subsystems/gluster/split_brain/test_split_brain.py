@@ -1,7 +1,5 @@
 """Split-brain: decoding the copies, selecting the winner, the plan, and its checks."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import sys

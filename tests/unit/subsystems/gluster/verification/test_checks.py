@@ -1,7 +1,5 @@
 """Postconditions of GlusterFS plans, and risks and refusals that depend on the current state."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """`gluster volume …` against a fake cluster: plans, confirmation, output and exit status."""
 
-from __future__ import annotations
-
 import json
 from argparse import Namespace
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Volume plans: exact commands, risk levels, skipped prompts, undo commands and validation."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

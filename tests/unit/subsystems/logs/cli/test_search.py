@@ -1,7 +1,5 @@
 """`logs search` against a fake Loki that is modelled on recorded responses."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import threading

@@ -1,7 +1,5 @@
 """Tests of following logs."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 import sys

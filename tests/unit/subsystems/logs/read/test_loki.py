@@ -1,7 +1,5 @@
 """Reading logs from Loki, tested with responses recorded from Loki 3.x and a fake modelled on them."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Paging and following against the fake Loki, and the fake against the recordings of a real one."""
 
-from __future__ import annotations
-
 import json
 import random
 from collections import Counter

@@ -1,7 +1,5 @@
 """In promtool: which alerts fire while nodes go and return, and what they answer. A step is one scrape of 15 s."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The collectors, rules and silences for split-brain, the etcd quorum, virtual IPs and failover volumes."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Each critical problem of the window notifies while the application is closed, or the manual says why it does not."""
 
-from __future__ import annotations
-
 import re
 from fnmatch import fnmatchcase
 

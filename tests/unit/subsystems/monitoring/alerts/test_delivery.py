@@ -1,7 +1,5 @@
 """Settings that the central node lacks are reported and synced, and webhook URLs stay secret."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

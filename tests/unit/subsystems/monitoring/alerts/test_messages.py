@@ -1,7 +1,5 @@
 """The real Prometheus and Alertmanager render every built-in rule, for mail and each chat service, in each language."""
 
-from __future__ import annotations
-
 import html
 import json
 import re

@@ -1,7 +1,5 @@
 """Named receivers are validated, keep their secrets out of plans, and leave the other receivers alone."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Whether anybody would be notified, and the plan that enables the rules."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

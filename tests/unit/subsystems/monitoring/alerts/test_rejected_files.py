@@ -1,7 +1,5 @@
 """A configuration file that promtool or amtool rejects does not stay on the node."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from dataclasses import replace

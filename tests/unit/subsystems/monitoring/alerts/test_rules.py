@@ -1,7 +1,5 @@
 """Alert rules behave the same in the application and in Prometheus; silences, acknowledgements and their plans."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import time

@@ -1,7 +1,5 @@
 """Rules, secrets and federation targets follow the central node and the standby node."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

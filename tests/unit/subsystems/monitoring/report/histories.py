@@ -1,7 +1,5 @@
 """What Prometheus has collected in a healthy office, and in one with troubles."""
 
-from __future__ import annotations
-
 import time
 
 NOW = int(time.time())

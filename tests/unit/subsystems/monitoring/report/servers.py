@@ -1,7 +1,5 @@
 """The real Prometheus and Alertmanager on the loopback interface, and servers that take their mail and calls."""
 
-from __future__ import annotations
-
 import email
 import email.policy
 import json

@@ -1,7 +1,5 @@
 """Prometheus fills in the report as the workstation does, and claims only what it has collected."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Iterator

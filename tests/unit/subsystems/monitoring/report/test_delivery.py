@@ -1,7 +1,5 @@
 """The real Alertmanager sends the report and the heartbeat to their own receivers, and to no others."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Iterator

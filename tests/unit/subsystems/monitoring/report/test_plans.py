@@ -1,7 +1,5 @@
 """The settings of the report and the heartbeat reach both alerting nodes, and the URL stays secret."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 
