@@ -94,7 +94,7 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> Comm
         import_module("nasclustergui.subsystems.share.failover.arguments").add_commands(failover)
     restore = commands.add_parser("restore", help=_("browse snapshots and backups, and restore files from them"))
     if argv is None or "restore" in argv:
-        import_module("nasclustergui.cluster.restore.parser").add_commands(restore)
+        import_module("nasclustergui.cluster.file_server.restore.parser").add_commands(restore)
     certificates = commands.add_parser("certificates", help=_("list, renew and issue etcd's certificates"))
     if argv is None or "certificates" in argv:
         import_module("nasclustergui.subsystems.etcd.certificates.cli.parser").add_commands(certificates)
@@ -213,7 +213,7 @@ def _add_access_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("only", nargs="?", metavar="NAME", default="", help=_("only this share, person or node"))
     parser.add_argument("--csv", action="store_true", help=_("print the result as CSV for a spreadsheet"))
     add_common_options(parser, runs_plan=False)
-    parser.set_defaults(handler="nasclustergui.cluster.access.cli:show_access")
+    parser.set_defaults(handler="nasclustergui.cluster.file_server.access.cli:show_access")
 
 
 def _add_usage_arguments(parser: argparse.ArgumentParser) -> None:
@@ -223,7 +223,7 @@ def _add_usage_arguments(parser: argparse.ArgumentParser) -> None:
     top = _("the number of entries of each kind (default: 10)")
     parser.add_argument("--top", type=non_negative_int, default=10, metavar="N", help=top)
     add_common_options(parser, runs_plan=False)
-    parser.set_defaults(handler="nasclustergui.cluster.usage.cli:show_usage")
+    parser.set_defaults(handler="nasclustergui.cluster.file_server.usage.cli:show_usage")
 
 
 def _add_probe_arguments(parser: argparse.ArgumentParser) -> None:

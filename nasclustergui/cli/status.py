@@ -9,9 +9,9 @@ from functools import partial
 from typing import Any
 
 from nasclustergui.cli.object_health import object_health
-from nasclustergui.cluster.answers.summary import answers_data, find_answers
 from nasclustergui.cluster.backup.reminder import load_record, reminder_data, reminder_text
 from nasclustergui.cluster.discovery.findings import dismissal_text, gap_data, gap_title
+from nasclustergui.cluster.file_server.answers.summary import answers_data, find_answers
 from nasclustergui.cluster.node_status import node_status_label
 from nasclustergui.cluster.power.ups.report import ups_data, ups_summaries
 from nasclustergui.cluster.probes.report import endpoints_data

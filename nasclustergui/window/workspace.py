@@ -7,7 +7,6 @@ from functools import partial
 from PySide6.QtCore import QObject, Qt, Signal
 from PySide6.QtWidgets import QDialog
 
-from nasclustergui.cluster.access.page import AccessPage
 from nasclustergui.cluster.add_service.flow import AddServiceFlow
 from nasclustergui.cluster.add_service.guide import SetupGuideFlow
 from nasclustergui.cluster.add_service.share_flow import ShareVolumeFlow
@@ -22,6 +21,10 @@ from nasclustergui.cluster.credentials.flow import CredentialsFlow
 from nasclustergui.cluster.discovery.flow import DiscoveryFlow
 from nasclustergui.cluster.drift.page import DriftPage
 from nasclustergui.cluster.drift.view import DriftSection
+from nasclustergui.cluster.file_server.access.page import AccessPage
+from nasclustergui.cluster.file_server.protection.page import ProtectionPage
+from nasclustergui.cluster.file_server.restore.flow import FileRestoreFlow
+from nasclustergui.cluster.file_server.shares.page import add_share_summaries
 from nasclustergui.cluster.grafana.flow import GrafanaFlow
 from nasclustergui.cluster.incident.flow import IncidentFlow
 from nasclustergui.cluster.membership.flow import NodeFlow
@@ -34,13 +37,10 @@ from nasclustergui.cluster.power.flow import PowerFlow
 from nasclustergui.cluster.probes.availability_log import AvailabilityLog
 from nasclustergui.cluster.probes.health import PROBLEM_KEY_PREFIX
 from nasclustergui.cluster.probes.page import ProbesPage
-from nasclustergui.cluster.protection.page import ProtectionPage
 from nasclustergui.cluster.rebuild.flow import RebuildFlow
-from nasclustergui.cluster.restore.flow import FileRestoreFlow
 from nasclustergui.cluster.s3_setup.flow import S3SetupFlow
 from nasclustergui.cluster.services.flow import FollowServiceFlow
 from nasclustergui.cluster.services.page import ServiceDiscoveryPage
-from nasclustergui.cluster.shares.page import add_share_summaries
 from nasclustergui.cluster.side_effects.watch import SideEffectWatch
 from nasclustergui.cluster.store_switch.flow import CopyKeysFlow
 from nasclustergui.core.actions import live_cluster_text

@@ -6,10 +6,10 @@ from contextlib import closing
 from functools import partial
 from statistics import median
 
-from nasclustergui.cluster.restore.dialogs.browser import RestoreBrowser
-from nasclustergui.cluster.restore.driver import register_restore_driver
-from nasclustergui.cluster.restore.model import BrowserPosition, FileRestoreSpec, RestoreLocation
-from nasclustergui.cluster.restore.read import RestoreReader
+from nasclustergui.cluster.file_server.restore.dialogs.browser import RestoreBrowser
+from nasclustergui.cluster.file_server.restore.driver import register_restore_driver
+from nasclustergui.cluster.file_server.restore.model import BrowserPosition, FileRestoreSpec, RestoreLocation
+from nasclustergui.cluster.file_server.restore.read import RestoreReader
 from nasclustergui.core.job import Job
 from nasclustergui.local import profiles
 from nasclustergui.session.session import Session

@@ -20,9 +20,9 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.cluster.activity.view import ActivityTab
 from nasclustergui.cluster.alerts.timeline_page import TimelinePage
+from nasclustergui.cluster.file_server.restore import flow as restore_flow
+from nasclustergui.cluster.file_server.restore.dialogs.browser import RestoreBrowser
 from nasclustergui.cluster.membership import flow as node_flow
-from nasclustergui.cluster.restore import flow as restore_flow
-from nasclustergui.cluster.restore.dialogs.browser import RestoreBrowser
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, required_confirmation
 from nasclustergui.core.plan_json import undo_plan_json

@@ -6,8 +6,8 @@ from pathlib import Path
 from PySide6.QtCore import Qt
 from PySide6.QtTest import QTest
 
-from nasclustergui.cluster.restore.dialogs.browser import RestoreBrowser
-from nasclustergui.cluster.restore.dialogs.rows import file_key
+from nasclustergui.cluster.file_server.restore.dialogs.browser import RestoreBrowser
+from nasclustergui.cluster.file_server.restore.dialogs.rows import file_key
 from nasclustergui.subsystems.share.smb.view import SharesTable
 from nasclustergui.ui.tables.tree import Tree
 from tests.lab.app import App

@@ -12,7 +12,7 @@ import pytest
 from PySide6.QtWidgets import QAbstractButton, QFileDialog
 
 from nasclustergui.cluster.backup.dialogs.backup import ClusterBackupDialog
-from nasclustergui.cluster.checklist.model import ChecklistStep, StepProgress
+from nasclustergui.cluster.file_server.checklist.model import ChecklistStep, StepProgress
 from nasclustergui.cluster.maintenance.dialog import MaintenanceDialog
 from nasclustergui.cluster.overview.page import OverviewPage
 from nasclustergui.subsystems.backup.dialogs.job import BackupJobDialog

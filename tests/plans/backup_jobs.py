@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from nasclustergui.cluster.protection.sources import with_snapshot_safety
+from nasclustergui.cluster.file_server.protection.sources import with_snapshot_safety
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.backup.model import RunSchedule
 from nasclustergui.subsystems.backup.plans import jobs, runs

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from nasclustergui.cluster.restore.model import FileRestoreSpec
-from nasclustergui.cluster.restore.plans import plan_restore_files
+from nasclustergui.cluster.file_server.restore.model import FileRestoreSpec
+from nasclustergui.cluster.file_server.restore.plans import plan_restore_files
 from nasclustergui.core.plan import Plan
 from tests.support.restore_scenes import BACKUP, FOLDER, OVERWRITING, PREVIEW, SHARE, SNAPSHOT
 

@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, VolumeRecovery, whole_volume_spec
-from nasclustergui.cluster.restore.recovery.plans import plan_recovery
+from nasclustergui.cluster.file_server.restore.recovery.model import RecoveryFacts, VolumeRecovery, whole_volume_spec
+from nasclustergui.cluster.file_server.restore.recovery.plans import plan_recovery
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.gluster.quota.model import VolumeQuota
 from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget

@@ -2,9 +2,9 @@
 
 from unittest.mock import Mock
 
-from nasclustergui.cluster.restore.dialogs.browser import RestoreBrowser
-from nasclustergui.cluster.restore.model import BrowserPosition, RestoreLocation
-from nasclustergui.cluster.restore.recovery.dialog import RecoveryDialog
+from nasclustergui.cluster.file_server.restore.dialogs.browser import RestoreBrowser
+from nasclustergui.cluster.file_server.restore.model import BrowserPosition, RestoreLocation
+from nasclustergui.cluster.file_server.restore.recovery.dialog import RecoveryDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from tests.plans.recovery import POINT, facts
 from tests.support.cluster_scenes import PROFILE

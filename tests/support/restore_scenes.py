@@ -3,7 +3,7 @@
 from dataclasses import replace
 from types import SimpleNamespace
 
-from nasclustergui.cluster.restore.model import (
+from nasclustergui.cluster.file_server.restore.model import (
     CurrentState,
     EntryKind,
     FileEntry,
@@ -16,7 +16,7 @@ from nasclustergui.cluster.restore.model import (
     RestorePreview,
     VersionHistory,
 )
-from nasclustergui.cluster.restore.plans import plan_restore_files
+from nasclustergui.cluster.file_server.restore.plans import plan_restore_files
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
 

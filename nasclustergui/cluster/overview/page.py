@@ -8,11 +8,11 @@ from PySide6.QtGui import QHideEvent, QKeySequence, QShortcut, QShowEvent
 from PySide6.QtWidgets import QMenu, QSizePolicy, QWidget
 
 from nasclustergui.cluster.alerts.log_links import subject_logs_command
-from nasclustergui.cluster.answers.summary import find_answers
 from nasclustergui.cluster.backup.reminder import BACKUP_ACTION
-from nasclustergui.cluster.checklist.card import ChecklistCard
-from nasclustergui.cluster.checklist.controller import ChecklistController
-from nasclustergui.cluster.checklist.model import ChecklistItem
+from nasclustergui.cluster.file_server.answers.summary import find_answers
+from nasclustergui.cluster.file_server.checklist.card import ChecklistCard
+from nasclustergui.cluster.file_server.checklist.controller import ChecklistController
+from nasclustergui.cluster.file_server.checklist.model import ChecklistItem
 from nasclustergui.cluster.impact.simulation import disk_contents
 from nasclustergui.cluster.overview.capacity import CapacityCard
 from nasclustergui.cluster.overview.endpoints import EndpointsCard

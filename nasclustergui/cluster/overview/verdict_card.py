@@ -7,7 +7,7 @@ from PySide6.QtCore import Qt, Signal
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.alerts.actions import SHOW_ALERTS_ACTION
-from nasclustergui.cluster.answers.model import AccessAnswer, Answers, DataAnswer, DataRisk, ShareAccess
+from nasclustergui.cluster.file_server.answers.model import AccessAnswer, Answers, DataAnswer, DataRisk, ShareAccess
 from nasclustergui.cluster.verdict import HealthVerdict, problem_display_state
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Problem, Severity

@@ -10,8 +10,8 @@ from nasclustergui.cluster.add_service.search import offer_items
 from nasclustergui.cluster.alerts.actions import SHOW_ALERTS_ACTION, alert_actions
 from nasclustergui.cluster.disks.inventory import SHOW_DISKS_ACTION
 from nasclustergui.cluster.drift.actions import drift_actions
+from nasclustergui.cluster.file_server.protection.actions import SHOW_DATA_ACTION, protection_actions
 from nasclustergui.cluster.nodes.actions import node_actions
-from nasclustergui.cluster.protection.actions import SHOW_DATA_ACTION, protection_actions
 from nasclustergui.cluster.search.index import SearchIndex
 from nasclustergui.cluster.services.actions import service_actions
 from nasclustergui.core.actions import action_items

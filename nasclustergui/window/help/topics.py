@@ -7,7 +7,7 @@ from nasclustergui.ui.pages.page import Page
 
 # By the module or package that defines a page, tab or dialog. The longest match wins.
 MODULE_TOPICS = {
-    "cluster.access": "access",
+    "cluster.file_server.access": "access",
     "cluster.addresses": "addresses",
     "cluster.alerts": "alerts",
     "cluster.alerts.timeline_page": "alerts#timeline",
@@ -15,7 +15,7 @@ MODULE_TOPICS = {
     "cluster.grafana": "grafana",
     "cluster.audit": "audit-log",
     "cluster.backup": "cluster-backup",
-    "cluster.restore": "restore",
+    "cluster.file_server.restore": "restore",
     "cluster.credentials": "replace-credentials",
     "cluster.gluster_tls": "gluster-tls",
     "cluster.discovery": "overview#unchecked-services",
@@ -39,9 +39,9 @@ MODULE_TOPICS = {
     "keyvalue.keys": "keys",
     "keyvalue.prefixes": "history",
     "cluster.probes": "probes",
-    "cluster.protection": "backups",
+    "cluster.file_server.protection": "backups",
     "subsystems.backup": "backups",
-    "cluster.shares": "share-page",
+    "cluster.file_server.shares": "share-page",
     "cluster.s3_setup": "s3-setup",
     "cluster.services": "service-discovery",
     "subsystems.balancer.following": "service-discovery",

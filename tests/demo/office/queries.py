@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from nasclustergui.cluster.restore.program import playback_command, program_source
+from nasclustergui.cluster.file_server.restore.program import playback_command, program_source
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandTimeout, NasError
 from nasclustergui.core.job import Job

@@ -3,7 +3,7 @@
 from functools import partial
 from pathlib import PurePosixPath
 
-from nasclustergui.cluster.protection.read import read_protection_facts
+from nasclustergui.cluster.file_server.protection.read import read_protection_facts
 from nasclustergui.core.job import Job
 from nasclustergui.machines.usage.recording import record_usage
 from nasclustergui.session.session import Session

@@ -4,8 +4,14 @@ import posixpath
 from collections.abc import Iterator
 from contextlib import suppress
 
-from nasclustergui.cluster.restore.model import EntryKind, FileRestoreSpec, LocationKind, RestoreLocation, RestorePoint
-from nasclustergui.cluster.restore.read import RestoreReader
+from nasclustergui.cluster.file_server.restore.model import (
+    EntryKind,
+    FileRestoreSpec,
+    LocationKind,
+    RestoreLocation,
+    RestorePoint,
+)
+from nasclustergui.cluster.file_server.restore.read import RestoreReader
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session

@@ -1,6 +1,6 @@
 """The queries about volumes that a walk does not reach: it presses no plain buttons, and fills in a form only once."""
 
-from nasclustergui.cluster.protection.folders import read_folders, usable_bricks
+from nasclustergui.cluster.file_server.protection.folders import read_folders, usable_bricks
 from nasclustergui.core.job import Job
 from nasclustergui.machines.usage.recording import record_usage
 from nasclustergui.recording.recorder import Recorder

@@ -5,7 +5,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from nasclustergui.cluster.access.page import AccessPage
+from nasclustergui.cluster.file_server.access.page import AccessPage
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support import cluster_scenes

@@ -5,7 +5,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from nasclustergui.cluster.protection.page import ProtectionPage
+from nasclustergui.cluster.file_server.protection.page import ProtectionPage
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.subsystems.backup.commands import CredentialFile
 from nasclustergui.subsystems.backup.dialogs.job import BackupJobDialog

@@ -6,8 +6,8 @@ from unittest.mock import Mock
 import pytest
 from PySide6.QtCore import Qt
 
-from nasclustergui.cluster.restore.dialogs.rows import file_key
-from nasclustergui.cluster.restore.model import FileListing, FileRestoreSpec
+from nasclustergui.cluster.file_server.restore.dialogs.rows import file_key
+from nasclustergui.cluster.file_server.restore.model import FileListing, FileRestoreSpec
 from nasclustergui.core.errors import NasError
 from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support.restore_dialogs import restore_browser

@@ -9,11 +9,11 @@ import pytest
 from PySide6.QtCore import QSize
 from pytestqt.qtbot import QtBot
 
-from nasclustergui.cluster.protection.model import FolderFacts, ProtectionFacts
-from nasclustergui.cluster.shares import cards, read, source
-from nasclustergui.cluster.shares.model import CrowdedFolder, FolderScan, FolderSizes, Trends
-from nasclustergui.cluster.shares.page import add_share_summaries
-from nasclustergui.cluster.shares.space import DAY
+from nasclustergui.cluster.file_server.protection.model import FolderFacts, ProtectionFacts
+from nasclustergui.cluster.file_server.shares import cards, read, source
+from nasclustergui.cluster.file_server.shares.model import CrowdedFolder, FolderScan, FolderSizes, Trends
+from nasclustergui.cluster.file_server.shares.page import add_share_summaries
+from nasclustergui.cluster.file_server.shares.space import DAY
 from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.forecast import Trend
 from nasclustergui.core.objects import smb_share_path

@@ -12,7 +12,7 @@ from PySide6.QtWidgets import QApplication, QCheckBox
 from pytestqt.exceptions import TimeoutError as WaitTimeout
 from pytestqt.qtbot import QtBot
 
-from nasclustergui.cluster.restore.dialogs.browser import RestoreBrowser
+from nasclustergui.cluster.file_server.restore.dialogs.browser import RestoreBrowser
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.search import SearchItem
 from nasclustergui.recording.moments import StoryMoment

@@ -6,7 +6,7 @@ import pytest
 from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
-from nasclustergui.cluster.shares import cards
+from nasclustergui.cluster.file_server.shares import cards
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.ui.usage.browser import UsageBrowser
 from tests.demo.walk.waiting import open_dialogs

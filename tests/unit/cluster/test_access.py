@@ -5,8 +5,8 @@ import json
 
 import pytest
 
-from nasclustergui.cluster.access.ports import listening_ports
-from nasclustergui.cluster.access.sockets import parse_sockets
+from nasclustergui.cluster.file_server.access.ports import listening_ports
+from nasclustergui.cluster.file_server.access.sockets import parse_sockets
 from nasclustergui.core.errors import UnexpectedOutput
 from tests.demo.walk.commands import run_command
 from tests.support import cluster_scenes

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.cli.status import show_status, status_data
-from nasclustergui.cluster.answers.model import Answers, DataRisk, ShareAccess
-from nasclustergui.cluster.answers.summary import find_answers
+from nasclustergui.cluster.file_server.answers.model import Answers, DataRisk, ShareAccess
+from nasclustergui.cluster.file_server.answers.summary import find_answers
 from nasclustergui.cluster.verdict import compute_verdict, find_problems
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import ServiceDown

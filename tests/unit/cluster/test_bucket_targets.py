@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from nasclustergui.cluster.protection.buckets import target_warnings, with_target_warnings
+from nasclustergui.cluster.file_server.protection.buckets import target_warnings, with_target_warnings
 from nasclustergui.core.job import Job
 from nasclustergui.core.recipe import Replanner
 from nasclustergui.subsystems.backup.model import BackupJob

@@ -7,10 +7,10 @@ from types import SimpleNamespace
 import pytest
 
 from nasclustergui.cluster.backup.reminder import BackupRecord, current_items
-from nasclustergui.cluster.checklist.items import checklist_items
-from nasclustergui.cluster.checklist.model import ChecklistEvidence, ChecklistStep
-from nasclustergui.cluster.checklist.read import find_file_command, is_mail_tested, read_has_files
-from nasclustergui.cluster.protection.model import FolderFacts, ProtectionFacts
+from nasclustergui.cluster.file_server.checklist.items import checklist_items
+from nasclustergui.cluster.file_server.checklist.model import ChecklistEvidence, ChecklistStep
+from nasclustergui.cluster.file_server.checklist.read import find_file_command, is_mail_tested, read_has_files
+from nasclustergui.cluster.file_server.protection.model import FolderFacts, ProtectionFacts
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import ServiceDown

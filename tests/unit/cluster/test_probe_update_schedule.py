@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from nasclustergui.cluster.answers.summary import find_answers
+from nasclustergui.cluster.file_server.answers.summary import find_answers
 from nasclustergui.cluster.probes.update_schedule import FIRST_DELAY, MAX_DELAY, ProbeUpdateSchedule, UpdateDecision
 from nasclustergui.cluster.verdict import compute_verdict
 from nasclustergui.core.cluster_lock import LockState, LockStatus

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.cluster.protection.columns import protection_badge
-from nasclustergui.cluster.protection.coverage import with_backups
-from nasclustergui.cluster.protection.folders import combined_age
-from nasclustergui.cluster.protection.model import DataKind, FolderFacts, Protection, ProtectionFacts
-from nasclustergui.cluster.protection.report import protection_report
+from nasclustergui.cluster.file_server.protection.columns import protection_badge
+from nasclustergui.cluster.file_server.protection.coverage import with_backups
+from nasclustergui.cluster.file_server.protection.folders import combined_age
+from nasclustergui.cluster.file_server.protection.model import DataKind, FolderFacts, Protection, ProtectionFacts
+from nasclustergui.cluster.file_server.protection.report import protection_report
 from nasclustergui.subsystems.backup.columns import job_badge
 from nasclustergui.subsystems.backup.model import BackupSource, RunKind
 from nasclustergui.subsystems.backup.texts import missing_sheet_lines

@@ -6,14 +6,14 @@ from unittest.mock import Mock
 import numpy as np
 import pytest
 
-from nasclustergui.cluster.access.columns import grant_columns
-from nasclustergui.cluster.access.report import cluster_grants
-from nasclustergui.cluster.protection.model import FolderFacts, ProtectionFacts
-from nasclustergui.cluster.shares import read, texts
-from nasclustergui.cluster.shares.model import CrowdedFolder, FolderScan, FolderSizes, SizeSource, Trends
-from nasclustergui.cluster.shares.people import share_people
-from nasclustergui.cluster.shares.protection import are_snapshots_known
-from nasclustergui.cluster.shares.space import DAY, share_size, share_space, slow_folder
+from nasclustergui.cluster.file_server.access.columns import grant_columns
+from nasclustergui.cluster.file_server.access.report import cluster_grants
+from nasclustergui.cluster.file_server.protection.model import FolderFacts, ProtectionFacts
+from nasclustergui.cluster.file_server.shares import read, texts
+from nasclustergui.cluster.file_server.shares.model import CrowdedFolder, FolderScan, FolderSizes, SizeSource, Trends
+from nasclustergui.cluster.file_server.shares.people import share_people
+from nasclustergui.cluster.file_server.shares.protection import are_snapshots_known
+from nasclustergui.cluster.file_server.shares.space import DAY, share_size, share_space, slow_folder
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.forecast import Trend

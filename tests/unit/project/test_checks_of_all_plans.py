@@ -28,7 +28,7 @@ DRIVERS = {
         "docker": "subsystems.docker.manager:DockerManager",
         "drbd": "subsystems.drbd.manager:DrbdManager",
         "etcd": "subsystems.etcd.service:EtcdService",
-        "file-restore": "cluster.restore.driver:FileRestoreDriver",
+        "file-restore": "cluster.file_server.restore.driver:FileRestoreDriver",
         "files": "session.shared_settings:FilesDriver",
         "gluster": "subsystems.gluster.manager:GlusterManager",
         "k3s": "subsystems.k3s.manager:K3sManager",

@@ -24,7 +24,7 @@ ADD_NO_STEPS = {
     ("cluster/update/read.py", "read_and_plan_update"),
     ("session/desired/closing.py", "announce_closing"),
     ("session/desired/scope.py", "with_closing_notice"),
-    ("cluster/protection/buckets.py", "with_target_warnings"),
+    ("cluster/file_server/protection/buckets.py", "with_target_warnings"),
     ("session/affected_services.py", "with_affected_backups"),
     ("session/affected_services.py", "with_affected_shares"),
 }

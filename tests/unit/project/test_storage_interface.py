@@ -8,10 +8,10 @@ from tests.support.source import PACKAGE
 AREAS = (
     "subsystems/share",
     "subsystems/backup",
-    "cluster/restore",
-    "cluster/protection",
-    "cluster/usage",
-    "cluster/access",
+    "cluster/file_server/restore",
+    "cluster/file_server/protection",
+    "cluster/file_server/usage",
+    "cluster/file_server/access",
 )
 BEHIND_THE_INTERFACE = ("subsystems/share/storage/", "subsystems/share/failover/")
 KNOWN = Path(__file__).parents[2] / "recorded" / "files_naming_gluster.txt"

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.cluster.drift.report import read_drift
-from nasclustergui.cluster.restore.model import CurrentState, RestoreLocation
-from nasclustergui.cluster.restore.read import RestoreReader
+from nasclustergui.cluster.file_server.restore.model import CurrentState, RestoreLocation
+from nasclustergui.cluster.file_server.restore.read import RestoreReader
 from nasclustergui.cluster.verdict import find_problems
 from nasclustergui.core import clock
 from nasclustergui.core.errors import NodeError

@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _
 def add(parser: argparse.ArgumentParser) -> None:
     parsers = parser.add_subparsers(dest="kind", required=True, metavar="COMMAND")
     commands = CommandGroup(parsers, __name__, add_common_options)
-    across_subsystems = commands.with_handlers_in("nasclustergui.cluster.protection")
+    across_subsystems = commands.with_handlers_in("nasclustergui.cluster.file_server.protection")
     job = {"job": _("the name of the backup job")}
     across_subsystems.add_command("protection", _("show how each volume and share is protected"), "cli:show_protection")
     commands.add_command("list", _("list the backup jobs and their status"), "show:list_jobs")

@@ -25,7 +25,9 @@ def add(parser: argparse.ArgumentParser) -> None:
     setup_arguments.add_commands(commands)
     smb_arguments.add_commands(commands)
     text = _("show how full a share is, who uses it and how it is protected")
-    summary = commands.with_handlers_in("nasclustergui.cluster.shares").add_command("summary", text, "cli:show_summary")
+    summary = commands.with_handlers_in("nasclustergui.cluster.file_server.shares").add_command(
+        "summary", text, "cli:show_summary"
+    )
     summary.add_argument("name", metavar="NAME", nargs="?", help=_("the share's name (default: a table of all)"))
     snapshot_arguments.add_commands(commands)
     speed_arguments.add_commands(commands)

@@ -6,11 +6,11 @@ from dataclasses import replace
 import pytest
 from PySide6.QtWidgets import QApplication
 
-from nasclustergui.cluster.checklist import controller
-from nasclustergui.cluster.checklist.model import ChecklistEvidence, ChecklistStep, StepProgress
-from nasclustergui.cluster.checklist.read import EvidenceReader
-from nasclustergui.cluster.checklist.record import is_checklist_hidden
-from nasclustergui.cluster.protection.model import FolderFacts, ProtectionFacts
+from nasclustergui.cluster.file_server.checklist import controller
+from nasclustergui.cluster.file_server.checklist.model import ChecklistEvidence, ChecklistStep, StepProgress
+from nasclustergui.cluster.file_server.checklist.read import EvidenceReader
+from nasclustergui.cluster.file_server.checklist.record import is_checklist_hidden
+from nasclustergui.cluster.file_server.protection.model import FolderFacts, ProtectionFacts
 from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.workspace import Workspace

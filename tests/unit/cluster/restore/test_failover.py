@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.cluster.restore.failover import on_target_holder, snapshot_points
-from nasclustergui.cluster.restore.model import FileRestoreSpec, LocationKind, RestoreLocation
-from nasclustergui.cluster.restore.safeguards import subvolume_snapshot_steps
+from nasclustergui.cluster.file_server.restore.failover import on_target_holder, snapshot_points
+from nasclustergui.cluster.file_server.restore.model import FileRestoreSpec, LocationKind, RestoreLocation
+from nasclustergui.cluster.file_server.restore.safeguards import subvolume_snapshot_steps
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.subsystems.share.failover.model import Subvolume, SubvolumeReport, SubvolumeSnapshot
 from tests.support.failover_states import HEALTHY, MOVING, with_holder

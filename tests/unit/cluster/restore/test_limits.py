@@ -6,10 +6,10 @@ from unittest.mock import Mock
 
 import pytest
 
-from nasclustergui.cluster.restore.driver import FileRestoreDriver
-from nasclustergui.cluster.restore.limits import plan_limits, restored_limits, unknown_limits
-from nasclustergui.cluster.restore.model import FileRestoreSpec, SavedLimit
-from nasclustergui.cluster.restore.plans import plan_restore_files
+from nasclustergui.cluster.file_server.restore.driver import FileRestoreDriver
+from nasclustergui.cluster.file_server.restore.limits import plan_limits, restored_limits, unknown_limits
+from nasclustergui.cluster.file_server.restore.model import FileRestoreSpec, SavedLimit
+from nasclustergui.cluster.file_server.restore.plans import plan_restore_files
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job

@@ -10,10 +10,15 @@ from unittest.mock import Mock
 
 import pytest
 
-from nasclustergui.cluster.restore.driver import FileRestoreDriver
-from nasclustergui.cluster.restore.model import FileRestoreSpec, RestoreLocation, default_point
-from nasclustergui.cluster.restore.plans import plan_restore_files
-from nasclustergui.cluster.restore.program import MAX_REQUEST_BYTES, parse_answer, program_command, program_source
+from nasclustergui.cluster.file_server.restore.driver import FileRestoreDriver
+from nasclustergui.cluster.file_server.restore.model import FileRestoreSpec, RestoreLocation, default_point
+from nasclustergui.cluster.file_server.restore.plans import plan_restore_files
+from nasclustergui.cluster.file_server.restore.program import (
+    MAX_REQUEST_BYTES,
+    parse_answer,
+    program_command,
+    program_source,
+)
 from nasclustergui.console.plan_command import plan_lines
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, NasError, UnexpectedOutput

@@ -5,10 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.cluster.restore.failover import on_target_holder
-from nasclustergui.cluster.restore.model import SavedLimit
-from nasclustergui.cluster.restore.recovery.model import whole_volume_spec
-from nasclustergui.cluster.restore.recovery.plans import plan_recovery
+from nasclustergui.cluster.file_server.restore.failover import on_target_holder
+from nasclustergui.cluster.file_server.restore.model import SavedLimit
+from nasclustergui.cluster.file_server.restore.recovery.model import whole_volume_spec
+from nasclustergui.cluster.file_server.restore.recovery.plans import plan_recovery
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.snapshot_schedules import SchedulePeriod, SnapshotSchedule

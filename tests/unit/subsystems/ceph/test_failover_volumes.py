@@ -7,8 +7,8 @@ from functools import partial
 
 import pytest
 
-from nasclustergui.cluster.protection.model import DataKind, ProtectionFacts
-from nasclustergui.cluster.protection.report import protection_report
+from nasclustergui.cluster.file_server.protection.model import DataKind, ProtectionFacts
+from nasclustergui.cluster.file_server.protection.report import protection_report
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, PlanOutdated
 from nasclustergui.core.failover_volumes import FAILOVER_POOL

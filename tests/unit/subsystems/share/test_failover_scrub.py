@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from nasclustergui.cluster.protection.model import ProtectionFacts
-from nasclustergui.cluster.protection.report import protection_report
+from nasclustergui.cluster.file_server.protection.model import ProtectionFacts
+from nasclustergui.cluster.file_server.protection.report import protection_report
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.share.failover.health import failover_problems

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.cluster.protection.sources import require_share_source
+from nasclustergui.cluster.file_server.protection.sources import require_share_source
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.plan import Plan, Risk

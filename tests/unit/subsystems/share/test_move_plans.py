@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.cluster.restore.read import former_share_locations
+from nasclustergui.cluster.file_server.restore.read import former_share_locations
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.recipe import with_steps_of_chained_plans
