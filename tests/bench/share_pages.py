@@ -48,7 +48,7 @@ def generate_office(base: ShareState, people: int, shares: int) -> ShareState:
         replace(node, users=node.users + users, groups=node.groups + groups, samba_accounts=accounts)
         for node in base.nodes
     )
-    model = with_mode(next(share for share in base.shares if share.gluster_volume), 0o2770)
+    model = with_mode(next(share for share in base.shares if share.volume and not share.is_on_failover_volume), 0o2770)
     generated = []
     for i in range(shares):
         readers = f"@team{(i + 2) % teams}" if i % 5 else ""

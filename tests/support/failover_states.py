@@ -34,7 +34,7 @@ STANDBY = VolumeAgent(DEFINITION, AgentPhase.STANDBY, size=SIZE, pool=PoolSpace(
 HOLDER = replace(STANDBY, phase=AgentPhase.MOUNTED, is_mounted=True, space=SPACE)
 PROJECTS = replace(
     share("projects"),
-    parameters=new_parameters(ShareSpec("projects", "fast", "projects"), PATH, {}, file_id_module="fileid"),
+    parameters=new_parameters(ShareSpec("projects", "fast", "projects"), PATH, {}),
     volume="fast",
     is_on_failover_volume=True,
 )

@@ -25,7 +25,7 @@ def with_folders(*folders: HomeFolder, home: SmbShare = HOME, state: ShareState 
 
 def on_failover_volume(**settings: Any) -> ShareState:
     spec = ShareSpec("home", "fast", "home", **SETTINGS | settings)
-    parameters = new_parameters(spec, failover_states.PATH, {}, file_id_module="fileid")
+    parameters = new_parameters(spec, failover_states.PATH, {})
     home = replace(HOME, parameters=parameters, volume="fast", is_on_failover_volume=True)
     return with_folders(ALICE, home=home, state=failover_states.HEALTHY)
 

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from nasclustergui.core.share_volume import FailoverShareVolume
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.move.model import MoveRecord, MoveStage, ShareLocation, with_record
 from nasclustergui.subsystems.share.move.read import MoveFacts
@@ -22,7 +23,7 @@ EXPORT = NfsExport("reports", "files", "sales/reports", read_write=("10.20.0.0/2
 def at_stage(stage: MoveStage, export: NfsExport | None = None) -> ShareState:
     sales = HEALTHY.require_share("sales")
     has_switched = stage in (MoveStage.SWITCHED, MoveStage.DONE, MoveStage.DELETING)
-    moved = convert_share(sales, "fast", PATH, is_failover=True) if has_switched else sales
+    moved = convert_share(sales, FailoverShareVolume("fast"), PATH) if has_switched else sales
     record = MoveRecord(stage, OLD if has_switched else NEW, export)
     moved = replace(moved, parameters=with_record(moved.parameters, record))
     state = replace(HEALTHY, shares=tuple(moved if share is sales else share for share in HEALTHY.shares))

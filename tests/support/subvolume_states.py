@@ -14,7 +14,7 @@ from tests.support.shares import OFFICE
 
 LIMIT = 50 * GIB
 SPEC = ShareSpec("projects", "fast", "projects", previous_versions=True, size_limit=LIMIT)
-UNSCHEDULED = replace(PROJECTS, parameters=new_parameters(SPEC, PATH, {}, file_id_module="fileid"))
+UNSCHEDULED = replace(PROJECTS, parameters=new_parameters(SPEC, PATH, {}))
 SCHEDULED = replace(UNSCHEDULED, parameters={**UNSCHEDULED.parameters, SCHEDULES: "daily,7,0,02:00"})
 SNAPSHOTS = (
     SubvolumeSnapshot("auto-daily_20261122-020000", 1795312800.0),

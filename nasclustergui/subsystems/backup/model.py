@@ -9,6 +9,7 @@ from pathlib import PurePosixPath
 
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
+from nasclustergui.core.share_volume import FailoverShareVolume, GlusterShareVolume, ShareVolume
 
 FORMAT_VERSION = 1
 TEMPORARY_SNAPSHOT_PREFIX = "nascluster-backup_"  # Of the GlusterFS snapshots from which a backup reads
@@ -476,9 +477,12 @@ class BackupState:
     def node(self, name: str) -> BackupNode | None:
         return next((node for node in self.nodes if node.name == name), None)
 
+    def share_volume(self, name: str) -> ShareVolume:
+        has_address = any(name in node.failover_addresses for node in self.nodes)
+        return (FailoverShareVolume if has_address else GlusterShareVolume)(name)
+
     def failover_volumes(self, job: BackupJob) -> list[str]:
-        known = {volume for node in self.nodes for volume in node.failover_addresses}
-        return sorted(known.intersection(source.volume for source in job.sources))
+        return sorted({source.volume for source in job.sources if self.share_volume(source.volume).has_holder})
 
     @property
     def holders(self) -> dict[str, str]:

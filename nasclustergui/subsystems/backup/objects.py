@@ -11,12 +11,11 @@ from nasclustergui.core.objects import (
     node_paths,
     open_row_action_id,
     smb_share_path,
-    volume_path,
 )
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.backup.columns import job_badge
 from nasclustergui.subsystems.backup.health import SHOW_JOB_ACTION
-from nasclustergui.subsystems.backup.model import BackupJob, BackupSource, BackupState
+from nasclustergui.subsystems.backup.model import BackupSource, BackupState
 
 
 def job_path(name: str) -> str:
@@ -25,7 +24,7 @@ def job_path(name: str) -> str:
 
 def cluster_objects(state: BackupState) -> Iterator[ClusterObject]:
     for status in state.jobs:
-        sources = [path for source in status.job.sources for path in _source_paths(state, status.job, source)]
+        sources = [path for source in status.job.sources for path in _source_paths(state, source)]
         yield ClusterObject(
             path=job_path(status.name),
             name=status.name,
@@ -37,11 +36,10 @@ def cluster_objects(state: BackupState) -> Iterator[ClusterObject]:
         )
 
 
-def _source_paths(state: BackupState, job: BackupJob, source: BackupSource) -> Iterator[str]:
+def _source_paths(state: BackupState, source: BackupSource) -> Iterator[str]:
     if source.share:
         yield nfs_export_path(source.share) if source.share.startswith("/") else smb_share_path(source.share)
-    is_failover = source.volume in state.failover_volumes(job)
-    yield failover_volume_path(source.volume) if is_failover else volume_path(source.volume)
+    yield state.share_volume(source.volume).object_path
 
 
 def problem_objects(state: BackupState, problem: Problem) -> Iterator[str]:

@@ -6,6 +6,7 @@ from typing import Any
 
 from nasclustergui.core.actions import RowAction, dialogs_in, unavailable_in_recordings
 from nasclustergui.core.i18n import _
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.share.access.closing import has_common_group
 from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
@@ -29,8 +30,6 @@ from nasclustergui.subsystems.share.smb.bin_plans import plan_empty_recycle_bins
 from nasclustergui.subsystems.share.smb.plans import plan_delete_share
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
-from nasclustergui.subsystems.share.storage.failover import FailoverStorage
-from nasclustergui.subsystems.share.storage.interface import StorageFeature
 from nasclustergui.subsystems.share.subvolumes.actions import (
     copy_on_write_actions,
     share_snapshot_actions,
@@ -57,9 +56,8 @@ def row_actions() -> dict[str, list[RowAction]]:
 
 def _tuning_obstacle(state: ShareState, item: SmbShare | ExportRow) -> str:
     located = item if isinstance(item, SmbShare) else item.export
-    if located and located.volume in state.failover_volumes:
-        return FailoverStorage(state, located.volume).missing_feature_reason(StorageFeature.TUNING)
-    return unavailable_in_recordings(state, item)
+    reason = located.share_volume.missing_feature_reason(VolumeFeature.TUNING) if located else ""
+    return reason or unavailable_in_recordings(state, item)
 
 
 def _failover_actions() -> list[RowAction]:

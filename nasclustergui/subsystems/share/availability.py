@@ -140,7 +140,7 @@ def _share_faults(state: ShareState) -> Iterator[tuple[str, str, str]]:
 def _share_fault(node: ShareNode, share: SmbShare) -> str:
     if node.name not in share.nodes:
         return _("There is no share named {name}.").format(name=share.name)
-    if lacks_mount(node, share) and not share.is_on_failover_volume:
+    if lacks_mount(node, share) and not share.share_volume.has_holder:
         return _("Volume {volume} is not mounted.").format(volume=share.volume)
     return share_failure_reason(node, share)
 
@@ -183,14 +183,14 @@ def _directory_fault(node: ShareNode, share: SmbShare) -> str:
         return ""
     if directory.is_hung:
         return _("{path} does not respond.").format(path=share.path)
-    if directory.is_on_local_disk and share.is_cluster_wide and not share.is_on_failover_volume:
+    if directory.is_on_local_disk and share.is_cluster_wide and not share.share_volume.has_holder:
         return _("{path} is on the node's own disk.").format(path=share.path)
     return f"{share.path}: {directory.error}." if directory.error else ""
 
 
 def is_volume_stopped(state: ShareState, share: SmbShare) -> bool:
-    volume = state.volumes.get(share.gluster_volume)
-    return volume is not None and not volume.is_started
+    volume = share.share_volume
+    return volume.name in state.volumes and not state.is_started(volume)
 
 
 def is_share_disabled(share: SmbShare) -> bool:
@@ -203,16 +203,16 @@ def serving_nodes(state: ShareState, share: SmbShare) -> list[str]:
         return []
     nodes = (node for node in healthy_nodes(state) if node.smbd_running and node.name in share.nodes)
     names = [node.name for node in nodes if not lacks_mount(node, share) and not share_failure_reason(node, share)]
-    if share.is_on_failover_volume:
-        return [name for name in names if name == state.require_failover_volume(share.volume).holder]
+    if held := state.held_volume(share.share_volume):
+        return [name for name in names if name == held.holder]
     return names
 
 
 def available_nodes(state: ShareState, share: SmbShare) -> list[str]:
     """Return the nodes that serve the share, and those that would if they got its failover volume."""
     serving = serving_nodes(state, share)
-    if serving and share.is_on_failover_volume:
-        holders = possible_holders(state, state.require_failover_volume(share.volume))
+    if serving and (held := state.held_volume(share.share_volume)):
+        holders = possible_holders(state, held)
         return [name for name in share.nodes if name in holders]
     return serving
 
@@ -220,8 +220,8 @@ def available_nodes(state: ShareState, share: SmbShare) -> list[str]:
 def is_share_full(state: ShareState, share: SmbShare) -> bool:
     """Return whether a writable share has no space left, also because of a quota."""
     is_writable = not parse_smb_bool(share.parameter_value("read only", "yes"))
-    if share.is_on_failover_volume:
-        space = state.require_failover_volume(share.volume).space
+    if held := state.held_volume(share.share_volume):
+        space = held.space
         # btrfs reserves room for each write, so it refuses them shortly before the limit.
         limited = (usage for usage in state.usage if usage.share == share.name and usage.total)
         is_at_limit = any(usage.total - usage.used < min(2**20, usage.total / 20) for usage in limited)
@@ -247,7 +247,8 @@ def share_status(state: ShareState, share: SmbShare, failed_nodes: Collection[st
     serving = [name for name in available_nodes(state, share) if name not in failed_nodes]
     if is_share_disabled(share):
         return DisplayState.STOPPED, _("Disabled")
-    if share.is_on_failover_volume and is_holder_unread(state, state.require_failover_volume(share.volume)):
+    held = state.held_volume(share.share_volume)
+    if held and is_holder_unread(state, held):
         return DisplayState.UNKNOWN, _("Unknown")
     if not serving or nobody_admitted_reason(state, share):
         return DisplayState.CRITICAL, _("Unavailable")
@@ -257,7 +258,7 @@ def share_status(state: ShareState, share: SmbShare, failed_nodes: Collection[st
         return DisplayState.CRITICAL, _("At its limit")
     if not all(name in serving or _is_taken_over(state, name) for name in share.nodes):
         return DisplayState.WARNING, _("Degraded")
-    if share.is_on_failover_volume:
+    if held:
         return DisplayState.OK, _("Healthy")
     return DisplayState.OK, _("{n} of {total} nodes").format(n=len(serving), total=len(share.nodes))
 

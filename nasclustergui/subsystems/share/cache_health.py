@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.share.availability import is_share_disabled
 from nasclustergui.subsystems.share.ctdb.health import show_nodes_action
 from nasclustergui.subsystems.share.model import MountOrigin, ShareNode, ShareState, VolumeMount
@@ -101,7 +102,7 @@ def volume_repair_actions(state: ShareState) -> dict[str, Action]:
     label = _("Tune for a workload…")
     actions: dict[str, Action] = {}
     for share in state.shares:
-        if share.gluster_volume and not is_share_disabled(share):
+        if share.share_volume.supports(VolumeFeature.TUNING) and not is_share_disabled(share):
             actions.setdefault(share.volume, Action("share.smb.tune", subject=share.name, label=label))
     for export in state.nfs.node_exports:
         actions.setdefault(export.volume, Action("share.nfs.tune", subject=export.path, label=label))

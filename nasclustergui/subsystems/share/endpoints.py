@@ -40,7 +40,7 @@ def _has_hidden_probes(state: ShareState) -> bool:
     """Unhealthy nodes, unassigned addresses and missing mounts are not probed, since rules report them."""
     healthy = {node.name for node in healthy_nodes(state)}
     served = [share for share in state.shares if not (is_share_disabled(share) or is_volume_stopped(state, share))]
-    served = [share for share in served if not share.is_on_failover_volume]  # Their agents watch over them.
+    served = [share for share in served if not share.share_volume.has_holder]  # Their agents watch over them.
     return (
         any(node.error or (node.is_clustered and node.name not in healthy) for node in state.nodes)
         or any(not address.node for address in state.public_addresses)

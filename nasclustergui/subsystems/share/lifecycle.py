@@ -16,7 +16,7 @@ from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.failover.steps import with_volume_handover
 from nasclustergui.subsystems.share.file_import.lifecycle import read_import_leave_steps
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, MountOrigin, ShareState
+from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, ShareState
 from nasclustergui.subsystems.share.nfs.impact import pending_exports
 from nasclustergui.subsystems.share.nfs.membership import with_nfs_removal
 from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
@@ -110,8 +110,7 @@ def pending_recovery(
         if was_sound and current.is_clustered and (not volume.holder or agent_fault(volume, node)):
             yield failover_mount_point(volume.name)
     if before and (earlier := before.node(node)):
-        own_mounts = (mount for mount in current.mounts if mount.origin is not MountOrigin.FAILOVER)
-        unmounted = {mount.path for mount in own_mounts if not mount.is_mounted}
+        unmounted = {mount.path for mount in current.permanent_mounts if not mount.is_mounted}
         yield from (mount.path for mount in earlier.mounts if mount.is_mounted and mount.path in unmounted)
 
 

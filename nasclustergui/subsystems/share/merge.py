@@ -7,7 +7,6 @@ from dataclasses import dataclass, field, replace
 from nasclustergui.subsystems.share.model import (
     Ctdb,
     CtdbFlag,
-    MountOrigin,
     PublicAddress,
     ShareNode,
     ShareState,
@@ -164,10 +163,5 @@ def _located(known: SmbShare, share: SmbShare, node: ShareNode) -> SmbShare:
         return replace(known, volume=volume, directory=share.path.strip("/"))
     if mount := node.mount_of(share.path):
         inside = posixpath.join("/", mount.directory, posixpath.relpath(share.path, mount.path))
-        return replace(
-            known,
-            volume=mount.volume,
-            directory=posixpath.normpath(inside).strip("/"),
-            is_on_failover_volume=mount.origin is MountOrigin.FAILOVER,
-        )
+        return known.placed_on(mount.share_volume, posixpath.normpath(inside).strip("/"))
     return known

@@ -10,6 +10,7 @@ from statistics import mode
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.core.i18n import _
+from nasclustergui.core.share_volume import FailoverShareVolume, GlusterShareVolume, ShareVolume
 from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.share.changes.model import ChangeCollector
 from nasclustergui.subsystems.share.failover.model import FailoverVolume, VolumeAgent
@@ -49,6 +50,10 @@ class VolumeMount:
     is_mounted: bool = True
     directory: str = ""
     origin: MountOrigin = MountOrigin.OTHER
+
+    @property
+    def share_volume(self) -> ShareVolume:
+        return (FailoverShareVolume if self.origin is MountOrigin.FAILOVER else GlusterShareVolume)(self.volume)
 
     def contains(self, path: str) -> bool:
         return f"{path}/".startswith(f"{self.path}/")
@@ -468,6 +473,11 @@ class ShareNode:
     def listens_on(self, address: str) -> bool:
         return not self.bound_addresses or address in self.bound_addresses
 
+    @property
+    def permanent_mounts(self) -> list[VolumeMount]:
+        """The mounts that it should always have, unlike those that move with their volume's holder."""
+        return [mount for mount in self.mounts if not mount.share_volume.has_holder]
+
     def is_on_mounted_volume(self, path: str) -> bool:
         """Return whether the path is on a volume that is mounted."""
         mount = self.mount_of(path)
@@ -531,8 +541,12 @@ class SmbShare:
     is_on_failover_volume: bool = False
 
     @property
-    def gluster_volume(self) -> str:
-        return "" if self.is_on_failover_volume else self.volume
+    def share_volume(self) -> ShareVolume:
+        return (FailoverShareVolume if self.is_on_failover_volume else GlusterShareVolume)(self.volume)
+
+    def placed_on(self, volume: ShareVolume, directory: str) -> SmbShare:
+        """Return it with another location and the same parameters."""
+        return replace(self, volume=volume.name, directory=directory, is_on_failover_volume=volume.has_holder)
 
     def parameter_value(self, parameter: str, default: str = "") -> str:
         """Return the share's own or inherited value."""
@@ -749,7 +763,7 @@ class ShareState:
     def volumes(self) -> dict[str, PoolVolume]:
         """The GlusterFS volumes of the pool, and any others that are mounted."""
         nodes = [node for node in self.nodes if not node.error]
-        mounts = (mount for node in nodes for mount in node.mounts if mount.origin is not MountOrigin.FAILOVER)
+        mounts = (mount for node in nodes for mount in node.permanent_mounts)
         mounted = {mount.volume: PoolVolume(mount.volume) for mount in mounts if mount.is_mounted}
         return mounted | {volume.name: volume for node in nodes for volume in node.volumes}
 
@@ -767,6 +781,17 @@ class ShareState:
             volumes[name] = FailoverVolume(definition, by_node, address_nodes.get(definition.address, ""))
         return volumes
 
+    def share_volume(self, name: str) -> ShareVolume:
+        return (FailoverShareVolume if name in self.failover_volumes else GlusterShareVolume)(name)
+
+    def held_volume(self, volume: ShareVolume) -> FailoverVolume | None:
+        """Return the state of a volume that has a holder, with its address and its subvolumes."""
+        return self.failover_volumes.get(volume.name) if volume.has_holder else None
+
+    def is_started(self, volume: ShareVolume) -> bool:
+        known = self.volumes.get(volume.name)
+        return volume.has_holder or (known is not None and known.is_started)
+
     def require_failover_volume(self, name: str) -> FailoverVolume:
         if volume := self.failover_volumes.get(name):
             return volume
@@ -783,8 +808,8 @@ class ShareState:
         """Return the failover volumes that follow a floating address."""
         return [volume for volume in self.failover_volumes.values() if volume.address == address]
 
-    def shares_on(self, volume: FailoverVolume) -> list[SmbShare]:
-        return [share for share in self.shares if share.is_on_failover_volume and share.volume == volume.name]
+    def shares_on(self, volume: ShareVolume) -> list[SmbShare]:
+        return [share for share in self.shares if share.share_volume == volume]
 
     @property
     def general_addresses(self) -> list[str]:

@@ -8,6 +8,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
 from nasclustergui.core.resources import load_script
+from nasclustergui.core.share_volume import GLUSTER_ROOT, GlusterShareVolume
 from nasclustergui.machines.files import with_replace_file
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
@@ -22,7 +23,6 @@ class CacheOption(NamedTuple):
     uncached: str
 
 
-MOUNT_ROOT = "/srv/gluster"
 _UNIT_DIRECTORY = "/etc/systemd/system"
 _SNAPSHOT_SUFFIX = ".snapshots"  # The name of a volume cannot contain a dot.
 # Over TCP, a client leaves for the other peers when its glusterd stops, and never returns. `mount` cannot use a socket.
@@ -46,14 +46,14 @@ _UNIT = f"""\
 Description=GlusterFS volume %i for shares
 Wants=network-online.target
 After=network-online.target remote-fs.target glusterd.service
-ConditionPathIsMountPoint=!{MOUNT_ROOT}/%i
+ConditionPathIsMountPoint=!{GLUSTER_ROOT}/%i
 StartLimitIntervalSec=0
 
 [Service]
 Type=forking
-ExecStart={_CLIENT} {{options}} --volfile-id=/%i {MOUNT_ROOT}/%i
-ExecStartPost=/usr/bin/test -d {MOUNT_ROOT}/%i
-ExecStopPost=-/bin/umount --lazy {MOUNT_ROOT}/%i
+ExecStart={_CLIENT} {{options}} --volfile-id=/%i {GLUSTER_ROOT}/%i
+ExecStartPost=/usr/bin/test -d {GLUSTER_ROOT}/%i
+ExecStopPost=-/bin/umount --lazy {GLUSTER_ROOT}/%i
 Restart=always
 RestartSec=3
 
@@ -76,7 +76,7 @@ def volume_of_mount(name: str) -> str:
 
 
 def mount_point(name: str) -> str:
-    return f"{MOUNT_ROOT}/{name}"
+    return GlusterShareVolume(name).mount_point
 
 
 def mount_unit(name: str) -> str:

@@ -16,6 +16,7 @@ from nasclustergui.core.objects import (
 )
 from nasclustergui.core.probes import Endpoint
 from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.core.share_volume import FailoverShareVolume
 from nasclustergui.subsystems.share.availability import (
     available_nodes,
     serving_nodes,
@@ -27,7 +28,6 @@ from nasclustergui.subsystems.share.guards import accounts_read_error, config_re
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import export_rows
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers
-from nasclustergui.subsystems.share.storage.lookup import storage_of
 from nasclustergui.subsystems.share.users.model import ClusterAccount, ShareIndex, smb_groups, smb_users
 from nasclustergui.subsystems.share.users.status import account_status
 from nasclustergui.ui.theme.states import DisplayState
@@ -60,7 +60,7 @@ def _shares(state: ShareState, accounts: list[ClusterAccount]) -> Iterator[Clust
             named_accounts.setdefault(name, []).append(account_path(account.samba_name))
     is_stale = config_read_error(state) is not None
     for share in state.shares:
-        volume = [storage_of(state, share).object_path()] if share.volume else []
+        volume = [share.share_volume.object_path] if share.volume else []
         status = share_status(state, share)
         lacks_nodes = status[0] is DisplayState.OK and len(available_nodes(state, share)) < len(share.nodes)
         yield ClusterObject(
@@ -89,9 +89,7 @@ def _exports(state: ShareState) -> Iterator[ClusterObject]:
             icon="folder",
             open_action_id=open_row_action_id("share.nfs", row.path),
             status=row.status,
-            depends_on=[storage_of(state, export).object_path(), *nodes]
-            if export
-            else [node_path(row.path.partition(":")[0])],
+            depends_on=[export.share_volume.object_path, *nodes] if export else [node_path(row.path.partition(":")[0])],
             detail=f"/{export.directory}" if export else "",
             is_stale=is_stale,
         )
@@ -132,7 +130,7 @@ def problem_objects(state: ShareState, problem: Problem) -> Iterator[str]:
             yield from (smb_share_path(share.name) for share in state.shares if share.volume == volume)
         case ["failover", volume, kind, *_]:
             yield failover_volume_path(volume)
-            shares = state.shares_on(state.require_failover_volume(volume)) if kind in ("unavailable", "space") else ()
+            shares = state.shares_on(FailoverShareVolume(volume)) if kind in ("unavailable", "space") else ()
             yield from (smb_share_path(share.name) for share in shares)
         case ["failover-pool", *_]:
             yield from map(failover_volume_path, state.failover_volumes)

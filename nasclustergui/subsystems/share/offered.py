@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from nasclustergui.core.share_volume import ShareVolume
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.share.availability import healthy_nodes, is_share_disabled, node_status, share_status
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
@@ -22,9 +23,8 @@ class OfferedShare(NamedTuple):
 
     name: str
     endpoint_key: str
-    volume: str
+    share_volume: ShareVolume
     directory: str
-    is_on_failover_volume: bool
     problem_causes: tuple[str, ...]
     has_unprobed_address: bool
     is_unavailable: bool
@@ -43,9 +43,8 @@ def offered_shares(state: ShareState) -> Iterator[OfferedShare]:
         return OfferedShare(
             name,
             endpoint_key,
-            volume=item.volume,
+            share_volume=item.share_volume,
             directory=item.directory,
-            is_on_failover_volume=item.is_on_failover_volume,
             problem_causes=storage.problem_causes(item.directory),
             has_unprobed_address=bool(unprobed) and not unprobed.isdisjoint(storage.client_addresses()),
             is_unavailable=is_unavailable and not has_unknown_nodes,

@@ -7,13 +7,14 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
+from nasclustergui.core.share_volume import GLUSTER_ROOT
 from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.availability import is_share_disabled
 from nasclustergui.subsystems.share.failover.model import agent_unit, failover_mount_point
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import MountOrigin, ShareNode, ShareState
-from nasclustergui.subsystems.share.mounts import MOUNT_ROOT, mount_unit
+from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.mounts import mount_unit
 from nasclustergui.subsystems.share.nfs.impact import nfs_boot_effects
 from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason, reached_connection_limit
 
@@ -49,7 +50,7 @@ def _admission_effects(state: ShareState, nodes: frozenset[str]) -> Iterator[Fai
 def _check_command(state: ShareState, node: ShareNode) -> Command:
     arguments = ["ctdb" if node.ctdb_running else "standalone", "samba" if node.smbd_running else ""]
     for path in _needed_mounts(state, node):
-        arguments += [path, mount_unit(path.removeprefix(f"{MOUNT_ROOT}/"))]
+        arguments += [path, mount_unit(path.removeprefix(f"{GLUSTER_ROOT}/"))]
     for name in (agent.definition.name for agent in node.volume_agents):
         arguments += [failover_mount_point(name), agent_unit(name)]
     return shell(resource_text("share", "boot_check.sh"), *arguments).as_side_effect_free()
@@ -82,6 +83,4 @@ def _needed_mounts(state: ShareState, node: ShareNode) -> list[str]:
     paths = [share.path for share in state.shares if node.name in share.nodes and not share.uses_libgfapi]
     if state.ctdb:
         paths.append(state.ctdb.cluster_lock)
-    return sorted(
-        {mount.path for mount in map(node.mount_of, paths) if mount and mount.origin is not MountOrigin.FAILOVER}
-    )
+    return sorted({mount.path for mount in map(node.mount_of, paths) if mount and mount in node.permanent_mounts})

@@ -21,7 +21,7 @@ from nasclustergui.subsystems.share.announcements.steps import member_announcer_
 from nasclustergui.subsystems.share.domain.settings import copy_obstacle
 from nasclustergui.subsystems.share.failover.facts import PACKAGES as FAILOVER_PACKAGES
 from nasclustergui.subsystems.share.failover.steps import failover_member_steps
-from nasclustergui.subsystems.share.model import MountOrigin, ShareState
+from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
 from nasclustergui.subsystems.share.setup import steps
@@ -178,7 +178,7 @@ def _unmanaged_mount_points(state: ShareState, source: SmbNodeFacts) -> list[str
     assert state.ctdb is not None
     paths = (*state.ctdb.cluster_lock.split(), *(share.path for share in state.shares))
     mounts = filter(None, map(node.mount_of, paths))
-    needed = {mount.path for mount in mounts if mount.origin is not MountOrigin.FAILOVER}
+    needed = {mount.path for mount in mounts if mount in node.permanent_mounts}
     return sorted(needed - set(map(mount_point, source.enabled_mount_names)))
 
 

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence, Plan
+from nasclustergui.core.share_volume import GlusterShareVolume
 from nasclustergui.subsystems.share.access.consequences import access_consequences
 from nasclustergui.subsystems.share.access.prediction import with_volume_options
 from nasclustergui.subsystems.share.model import ShareState
@@ -27,7 +28,7 @@ def plan_consequence(state: ShareState, plan: Plan) -> Consequence | None:
 def _describe_users(state: ShareState, volume: str) -> Iterator[str]:
     if volume == state.cluster_lock_volume:
         yield _("The volume holds CTDB's cluster lock, so the shares and exports of all volumes stop.")
-    if shares := [share for share in state.shares if share.gluster_volume == volume]:
+    if shares := state.shares_on(GlusterShareVolume(volume)):
         yield _("SMB shares: {names}.").format(names=summarize_names((share.name for share in shares), _MAX_NAMES))
         if users := {f"{session.user} ({session.client})" for share in shares for session in state.sessions_of(share)}:
             yield _("Connected users: {names}.").format(names=summarize_names(sorted(users), _MAX_NAMES))

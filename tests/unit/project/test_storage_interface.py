@@ -1,31 +1,45 @@
-"""Shares, backups and restores should ask `ShareStorage`. The list of files that name GlusterFS may only shrink."""
+"""Features ask `ShareVolume` or `ShareStorage` what they need to know, and rarely test the kind of a volume."""
 
 import re
-from pathlib import Path
 
 from tests.support.source import PACKAGE
 
-AREAS = (
-    "subsystems/share",
-    "subsystems/backup",
-    "cluster/file_server/restore",
-    "cluster/file_server/protection",
-    "cluster/file_server/usage",
-    "cluster/file_server/access",
+MAX_KIND_TESTS = 25
+# The kinds' own code, and the move between them
+EXEMPT = (
+    "core/share_volume.py",
+    *(f"subsystems/{name}/" for name in ("gluster", "ceph")),
+    *(f"subsystems/share/{name}/" for name in ("storage", "failover", "subvolumes", "move")),
 )
-BEHIND_THE_INTERFACE = ("subsystems/share/storage/", "subsystems/share/failover/")
-KNOWN = Path(__file__).parents[2] / "recorded" / "files_naming_gluster.txt"
+KIND_TEST = re.compile(
+    r"""
+    is_on_failover_volume | \bis_failover\b | \.gluster_volume\b | MountOrigin\.FAILOVER
+    | failover_volumes\.get\( | [=!]=\ failover_mount_point
+    | (isinstance\(.*|\()(Failover|Gluster)ShareVolume(\)|\ if\ )
+    """,
+    re.VERBOSE,
+)
+MEMBERSHIP = re.compile(r"\bin [\w.(*, ]*failover_volumes\b(?!\.)")
+LOOP = re.compile(r"\bfor [\w, ]+ in ")
 
 
-def files_naming_gluster() -> set[str]:
-    paths = (path for area in AREAS for path in (PACKAGE / area).rglob("*.py"))
-    found = (path for path in paths if re.search("gluster", path.read_text("utf-8"), re.IGNORECASE))
-    names = (path.relative_to(PACKAGE).as_posix() for path in found)
-    return {name for name in names if not name.startswith(BEHIND_THE_INTERFACE)}
+def is_kind_test(line: str) -> bool:
+    return bool(KIND_TEST.search(line) or MEMBERSHIP.search(LOOP.sub("", line)))
 
 
-def test_no_further_file_names_glusterfs() -> None:
-    known = set(KNOWN.read_text("utf-8").split())
-    found = files_naming_gluster()
-    assert found - known == set(), "ask ShareStorage instead"
-    assert known - found == set(), f"remove these from {KNOWN.name}"
+def test_few_lines_test_the_kind_of_a_volume() -> None:
+    paths = {path.relative_to(PACKAGE).as_posix(): path for path in PACKAGE.rglob("*.py")}
+    found = [
+        f"{name}: {line.strip()}"
+        for name, path in paths.items()
+        if not name.startswith(EXEMPT)
+        for line in path.read_text("utf-8").splitlines()
+        if is_kind_test(line)
+    ]
+    assert len(found) <= MAX_KIND_TESTS, "\n".join(found)
+
+
+def test_the_guard_tells_a_test_from_a_loop() -> None:
+    assert is_kind_test("if name not in state.failover_volumes:")
+    assert is_kind_test("if isinstance(volume, GlusterShareVolume):")
+    assert not is_kind_test("for name in state.failover_volumes:")

@@ -75,9 +75,7 @@ def _access_by_share(state: ClusterState, problems: Sequence[Problem]) -> list[t
 
 
 def _affects_storage(outage: Problem, share: OfferedShare) -> bool:
-    if share.is_on_failover_volume:
-        return outage.key.startswith((*share.problem_causes, "ceph/blocked"))
-    is_of_volume = outage.key.startswith(f"gluster/{share.volume}/") and "/quota/" not in outage.key
+    is_of_volume = outage.key.startswith(share.share_volume.outage_causes) and "/quota/" not in outage.key
     return is_of_volume or outage.key.startswith(share.problem_causes)
 
 

@@ -86,7 +86,8 @@ def _backup_gap(state: ClusterState, problems: Sequence[Problem]) -> str:
         return ""
     from nasclustergui.subsystems.share.offered import offered_shares
 
-    sources = [BackupSource(each.volume, each.directory, each.name) for each in offered_shares(shares) if each.volume]
+    on_volumes = (share for share in offered_shares(shares) if share.share_volume.name)
+    sources = [BackupSource(share.share_volume.name, share.directory, share.name) for share in on_volumes]
     saved = [source for status in backups.jobs for source in status.repository.sources]
     unsaved = [source.share for source in sources if not any(each.contains(source) for each in saved)]
     if not unsaved:

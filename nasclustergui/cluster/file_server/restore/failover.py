@@ -71,7 +71,7 @@ def plan_subvolume_limits(
     possible = [limit for limit in limits if limit.path.strip("/") in names and not limit.is_object_limit]
     limited = {limit.path for limit in subvolume_limits(volume)} if keeps_present else set()
     missing = [limit for limit in possible if limit.path not in limited]
-    storage = FailoverStorage(state, volume.name)
+    storage = FailoverStorage(state, volume.share_volume)
     changes = [storage.size_limit_change(limit.path.strip("/"), limit.hard) for limit in missing]
     reason = _("On a failover volume, only a folder at the top of the volume can have a size limit.")
     lost = lost_limits([limit for limit in limits if limit not in possible], reason)

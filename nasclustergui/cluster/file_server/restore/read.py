@@ -54,6 +54,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.backup.model import TEMPORARY_SNAPSHOT_PREFIX, JobStatus, StoredBackup, is_future
@@ -125,7 +126,7 @@ class RestoreReader:
 
     def snapshots(self, location: RestoreLocation, job: Job) -> list[RestorePoint]:
         state = self._failover_state(partial(self.share_state, job))
-        if location.volume in state.failover_volumes:
+        if state.share_volume(location.volume).supports(VolumeFeature.SUBVOLUMES):
             return snapshot_points(state, location)
         if not self._session.has_subsystem(GLUSTER):  # The volume may only exist in a backup.
             return []
@@ -211,7 +212,7 @@ class RestoreReader:
         """Compare the chosen files with the volume, and return the plan. It needs `register_restore_driver` to run."""
         read_shares = cache(partial(self.share_state, job))
         state = self._failover_state(read_shares)
-        if spec.target_volume in state.failover_volumes:
+        if state.share_volume(spec.target_volume).has_holder:
             spec = self.on_holder(spec, state, (*state.shares, *state.nfs.exports), job)
         preview, safeguards = self._preview_with_safeguards(spec, state, job)
         read_files = cache(
@@ -298,9 +299,9 @@ class RestoreReader:
         try:
             if spec.point.job:
                 saved = require_backup_limits(read_files())
-            elif spec.point.volume in state.failover_volumes:
+            elif state.share_volume(spec.point.volume).supports(VolumeFeature.SUBVOLUMES):
                 # Its snapshots have no limits, so the present ones count.
-                saved = tuple(subvolume_limits(state.failover_volumes[spec.point.volume]))
+                saved = tuple(subvolume_limits(state.require_failover_volume(spec.point.volume)))
             else:
                 saved = read_brick_limits(self._session.nodes, spec.point.volume, job, snapshot=spec.point.id)
         except NasError as error:
@@ -309,7 +310,7 @@ class RestoreReader:
         if not limits:
             return LimitRestoration()
         try:
-            if spec.target_volume in state.failover_volumes:
+            if state.share_volume(spec.target_volume).supports(VolumeFeature.SUBVOLUMES):
                 # A copy within a share is under that share's limit.
                 at_their_paths = [limit for limit in limits if limit in saved]
                 return plan_subvolume_limits(at_their_paths, spec, state)

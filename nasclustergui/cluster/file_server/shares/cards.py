@@ -13,10 +13,11 @@ from nasclustergui.cluster.file_server.shares import texts
 from nasclustergui.cluster.file_server.shares.protection import are_snapshots_known
 from nasclustergui.cluster.file_server.shares.read import read_deletions
 from nasclustergui.cluster.file_server.shares.source import SummarySource
-from nasclustergui.cluster.file_server.shares.space import slow_folder
+from nasclustergui.cluster.file_server.shares.space import has_slow_folders, slow_folder
 from nasclustergui.core.actions import unavailable_in_recordings
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.backup.actions import DRILL_ACTION, RUN_ACTION, SHEET_ACTION
 from nasclustergui.subsystems.backup.health import CREATE_ACTION
 from nasclustergui.subsystems.share.changes.model import ChangeList
@@ -182,7 +183,7 @@ class ProtectionCard(ShareCard):
         drill = self.command(_("Run drill…"), "shield-check", f"{DRILL_ACTION}:{job}", no_job)
         if item and item.lacks_recovery_sheet:  # It has passed its drill.
             drill = self.command(_("Save recovery sheet…"), "file-text", f"{SHEET_ACTION}:{job}")
-        if share.gluster_volume:
+        if share.volume and not share.share_volume.supports(VolumeFeature.SUBVOLUMES):
             snapshots = self.command(_("Show snapshots"), "camera", f"gluster.snapshots:{share.volume}")
         else:
             snapshots = self.share_action("create-snapshot")
@@ -284,7 +285,7 @@ class LargeFoldersCard(ShareCard):
 
     def update_widgets(self, state: ShareState, share: SmbShare, *, is_stale: bool) -> None:
         moved = _("The share is now on a failover volume.")
-        self._reason.set_text(moved if share.is_on_failover_volume else texts.slow_folder_reason())
+        self._reason.set_text(texts.slow_folder_reason() if has_slow_folders(share) else moved)
 
 
 def share_cards(source: SummarySource, name: str) -> list[ShareCard]:
@@ -299,6 +300,6 @@ def share_cards(source: SummarySource, name: str) -> list[ShareCard]:
         DeletionsCard,
         ConnectCard,
     ]
-    if source.table.state.require_share(name).gluster_volume:
+    if has_slow_folders(source.table.state.require_share(name)):
         kinds.append(LargeFoldersCard)
     return [kind(source, name) for kind in kinds]

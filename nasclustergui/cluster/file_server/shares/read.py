@@ -29,9 +29,9 @@ from nasclustergui.subsystems.share.changes.model import ChangeKind, ChangeList,
 from nasclustergui.subsystems.share.changes.parameters import has_change_log
 from nasclustergui.subsystems.share.changes.read import read_changes
 from nasclustergui.subsystems.share.charts import SIZE_CHART_ID, SIZE_CHART_UNIT, polled_size
+from nasclustergui.subsystems.share.failover.model import failover_volume_id
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.subsystem import SHARE
-from nasclustergui.subsystems.share.usage.read import failover_volume_id
 
 DirectoriesByVolume = Mapping[str, Sequence[str]]  # Normalized
 

@@ -16,6 +16,7 @@ from nasclustergui.cluster.file_server.shares.model import (
     VolumeSpace,
 )
 from nasclustergui.core.forecast import Trend
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.usage import MIN_GROWTH_SECONDS
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import Capacity
@@ -70,9 +71,14 @@ def share_space(
     return ShareSpace(size, free, _growth_between_scans(sizes.scans.get(share_folder(share).location)), volume)
 
 
+def has_slow_folders(share: SmbShare) -> bool:
+    """Return whether its volume becomes slow in large folders."""
+    return bool(share.volume) and not share.share_volume.supports(VolumeFeature.LARGE_FOLDERS)
+
+
 def slow_folder(share: SmbShare, sizes: FolderSizes) -> CrowdedFolder | None:
     """Return the share's fullest folder if the last scan found it too large for GlusterFS."""
-    scan = sizes.scans.get(share_folder(share).location) if share.gluster_volume else None
+    scan = sizes.scans.get(share_folder(share).location) if has_slow_folders(share) else None
     folder = scan.fullest_folder if scan else None
     return folder if folder and folder.file_count >= SLOW_FOLDER_FILES else None
 

@@ -14,6 +14,7 @@ from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.share_volume import GlusterShareVolume, ShareVolume
 from nasclustergui.core.text import printable
 from nasclustergui.core.usage import UsageReport, UsageTarget, normalize_directory
 from nasclustergui.session.session import Session
@@ -63,13 +64,11 @@ def _find_location(session: Session, name: str) -> _Location:
         return _on_gluster(session, pool, name, "")
     state = read_configured_state(session)
     if name in state.failover_volumes:
-        return _on_failover_volume(session, name, "")
+        return _locate(session, pool, state.share_volume(name), "")
     shares = [share for share in state.shares if share.volume]
     for share in shares:
         if share.name.lower() == name.removeprefix("share/").lower():
-            if share.is_on_failover_volume:
-                return _on_failover_volume(session, share.volume, share.directory)
-            return _on_gluster(session, pool, share.volume, share.directory)
+            return _locate(session, pool, share.share_volume, share.directory)
     names = [*(volume.name for volume in pool.volumes), *state.failover_volumes, *(share.name for share in shares)]
     hint = _("Available: {names}.").format(names=", ".join(names))
     raise NotFound(_("“{name}” is neither a volume nor a share on one.").format(name=printable(name)), hint=hint)
@@ -81,8 +80,10 @@ def _on_gluster(session: Session, state: GlusterState, name: str, directory: str
     return _Location(gluster_usage_target(volume, state), session.require_manager(GLUSTER).pool, directory, snapshots)
 
 
-def _on_failover_volume(session: Session, name: str, directory: str) -> _Location:
-    target = failover_usage_target(name, session.profile.name)
+def _locate(session: Session, pool: GlusterState, volume: ShareVolume, directory: str) -> _Location:
+    if isinstance(volume, GlusterShareVolume):
+        return _on_gluster(session, pool, volume.name, directory)
+    target = failover_usage_target(volume.name, session.profile.name)
     return _Location(target, session.require_manager(SHARE), directory, {"count": None, "estimated_bytes": {}})
 
 

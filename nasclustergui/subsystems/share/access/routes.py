@@ -22,6 +22,7 @@ from nasclustergui.core.access.model import (
 )
 from nasclustergui.core.access.native_mounts import native_mount_grants
 from nasclustergui.core.i18n import _
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.share.availability import is_share_disabled
 from nasclustergui.subsystems.share.model import LocalUser, ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
@@ -89,8 +90,9 @@ def entry_points(state: ShareState, *, only_users: frozenset[str] | None = None)
         EntryPoint(state, Resource(Route.NFS, export.path), export.volume, export.directory, export=export)
         for export in state.nfs.exports
     )
-    shared_volumes = {share.gluster_volume for share in state.shares if not share.is_local_homes}
-    volumes = sorted({*shared_volumes, *(export.volume for export in state.nfs.node_exports)} - {""})
+    used = {share.share_volume for share in state.shares if not share.is_local_homes}
+    used |= {export.share_volume for export in state.nfs.exports}
+    volumes = sorted(volume.name for volume in used if volume.supports(VolumeFeature.NATIVE_CLIENTS))
     return [*points, *(EntryPoint(state, Resource(Route.GLUSTERFS, volume), volume) for volume in volumes)]
 
 

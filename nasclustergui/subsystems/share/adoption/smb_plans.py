@@ -61,7 +61,7 @@ def _require_same_everywhere(state: ShareState, share: SmbShare) -> None:
         text = _("{name} is defined differently on {nodes}.")
         names = summarize_names(share.differing_nodes)
         raise InvalidInput(text.format(name=share.name, nodes=names), hint=_("Make the definitions the same first."))
-    needs_mounts = not share.uses_libgfapi and not share.is_on_failover_volume  # Only its holder mounts one.
+    needs_mounts = not share.uses_libgfapi and not share.share_volume.has_holder
     for member in members:
         if needs_mounts and member.mount_of(share.path) != defining[0].mount_of(share.path):
             text = _("{path} is not on the same mounted volume on {node}.")

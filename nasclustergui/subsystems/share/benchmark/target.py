@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.text import printable
 from nasclustergui.machines.service_catalog import NFS_PORT
 from nasclustergui.subsystems.share.availability import healthy_nodes
@@ -56,7 +57,7 @@ def share_volume(state: ShareState, name: str) -> str:
     found = state.find_share(name) or export
     if found is None:
         raise NotFound(_("There is no share named {name}.").format(name=printable(name)))
-    if found.volume not in state.volumes and not storage_named(state, found.volume).is_failover:
+    if found.volume not in (*state.volumes, *state.failover_volumes):
         raise InvalidInput(_("{name} is not on a volume.").format(name=found.name))
     return found.volume
 
@@ -65,7 +66,7 @@ def benchmark_target(state: ShareState, name: str, node_name: str = "") -> Bench
     """Measure SMB if `name` is an SMB share, and NFS if its volume has an export. Raises InvalidInput or NotFound."""
     volume = share_volume(state, name)
     storage = storage_named(state, volume)
-    if not storage.is_failover and not state.volumes[volume].is_started:
+    if not state.is_started(storage.share_volume):
         raise InvalidInput(_("Volume {volume} is not started.").format(volume=volume))
     if not can_prepare(state, volume):
         text = _("Volume {volume} would refuse, keep or replicate the test files.").format(volume=volume)
@@ -74,7 +75,7 @@ def benchmark_target(state: ShareState, name: str, node_name: str = "") -> Bench
         )
     node = _measuring_node(state, volume, node_name)
     directory = f"{volume_root(node, volume)}/{PROBE_DIRECTORY}/{TEST_DIRECTORY}"
-    address = (storage.client_addresses() if storage.is_failover else state.addresses_on(node.name))[0]
+    address = (storage.client_addresses() if storage.share_volume.has_holder else state.addresses_on(node.name))[0]
     clients: dict[str, Mapping[str, object]] = {}
     smb_parameters = {}
     if share := state.find_share(name):
@@ -84,7 +85,7 @@ def benchmark_target(state: ShareState, name: str, node_name: str = "") -> Bench
     if state.nfs.config and any(export.volume == volume for export in state.nfs.config.probe_exports):
         export = {"export": f"/{probe_share_name(volume)}", "directory": TEST_DIRECTORY}
         clients["nfs"] = {"host": address, "port": NFS_PORT, "mount_port": MOUNT_PORT, **export}
-    if not clients and storage.is_failover:
+    if not clients and not storage.share_volume.supports(VolumeFeature.NFS_3):
         text = _("NFS cannot be measured on a failover volume, because the benchmark needs NFS 3.")
         raise InvalidInput(text, hint=_("Measure an SMB share of the volume instead."))
     if not clients:

@@ -50,7 +50,7 @@ def _pool_text(state: ShareState) -> str | None:
 
 
 def _share_names(state: ShareState, volume: FailoverVolume) -> list[str]:
-    return [share.name for share in state.shares_on(volume)]
+    return [share.name for share in state.shares_on(volume.share_volume)]
 
 
 def volume_json(state: ShareState, volume: FailoverVolume) -> dict[str, Any]:

@@ -59,7 +59,7 @@ def _unknown_problem(volume: FailoverVolume) -> Problem:
 
 
 def _outage_problem(state: ShareState, volume: FailoverVolume) -> Problem:
-    shares = [share.name for share in state.shares_on(volume)]
+    shares = [share.name for share in state.shares_on(volume.share_volume)]
     affected = _("SMB shares: {names}.").format(names=summarize_names(shares)) if shares else ""
     advice = _("Check Ceph's health. The volume returns by itself as soon as a node can mount it.")
     title = _("Failover volume {volume} is unavailable")
@@ -166,7 +166,7 @@ def _setting_problems(state: ShareState, volume: FailoverVolume) -> Iterator[Pro
             resolution=Resolution.MANUAL,
         )
     is_in_domain = any(map(is_active_directory_member, state.clustered_nodes))
-    if is_in_domain and state.shares_on(volume) and not volume_dns_name(state, volume.name):
+    if is_in_domain and state.shares_on(volume.share_volume) and not volume_dns_name(state, volume.name):
         yield Problem(
             key=_key(volume, "dns-name"),
             severity=Severity.INFO,

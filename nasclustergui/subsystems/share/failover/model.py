@@ -4,15 +4,15 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
+from nasclustergui.core.share_volume import FailoverShareVolume, ShareVolume
 from nasclustergui.subsystems.share.failover.reports import RescueReport, ScrubReport
 
-MOUNT_ROOT = "/srv/failover"
 DEFINITIONS = "/etc/nascluster-volumes"
 DEFINITION_FORMAT = 1
 
 
 def failover_mount_point(name: str) -> str:
-    return f"{MOUNT_ROOT}/{name}"
+    return FailoverShareVolume(name).mount_point
 
 
 def snapshot_directory(volume: str, subvolume: str) -> str:
@@ -193,6 +193,10 @@ class FailoverVolume:
         return self.definition.name
 
     @property
+    def share_volume(self) -> ShareVolume:
+        return FailoverShareVolume(self.name)
+
+    @property
     def address(self) -> str:
         return self.definition.address
 
@@ -254,3 +258,7 @@ class FailoverVolumeSpec:
     size: int
     address: str = ""
     keeps_ceph_timeouts: bool = False
+
+
+def failover_volume_id(volume: str, cluster: str) -> str:
+    return f"failover/{cluster}/{volume}"

@@ -108,7 +108,7 @@ def plan_grow_failover_volume(facts: FailoverFacts, name: str, size: int) -> Pla
         raise InvalidInput(_("Failover volume {volume} cannot grow now.").format(volume=name), hint=hint)
     title = _("Grow failover volume {volume} to {size}").format(volume=name, size=format_size(size))
     grow = Step(title, node, steps.agent_command("grow", name, str(size)), driver="nodes", risk=Risk.CAUTION)
-    shares = state.shares_on(volume)
+    shares = state.shares_on(volume.share_volume)
     sessions = list({session.id: session for share in shares for session in state.sessions_of(share)}.values())
     files = (file for session in sessions for file in session.files if any(map(file.is_in, shares)))
     text = _("Ceph grows an image only while it is not mapped.")

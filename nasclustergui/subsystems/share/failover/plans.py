@@ -10,6 +10,7 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.core.share_volume import FailoverShareVolume
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.files import files_deleted_postcondition
 from nasclustergui.machines.packages import install_step
@@ -189,7 +190,7 @@ def plan_delete_failover_volume(facts: FailoverFacts, name: str) -> Plan:
     if shares := [share.name for share in state.shares if f"{share.path}/".startswith(f"{mount_point}/")]:
         text = _("These shares are on the volume: {shares}.").format(shares=summarize_names(shares))
         raise InvalidInput(text, hint=_("Delete the shares first."))
-    if paths := [export.path for export in state.nfs.exports if export.is_on_failover_volume and export.volume == name]:
+    if paths := [export.path for export in state.nfs.exports if export.share_volume == FailoverShareVolume(name)]:
         text = _("NFS exports: {names}.").format(names=summarize_names(paths))
         raise InvalidInput(text, hint=_("Delete the exports first."))
     is_gone = command_succeeds(

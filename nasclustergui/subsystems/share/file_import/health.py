@@ -66,7 +66,7 @@ def import_problems(state: ShareState) -> Iterator[Problem]:
                 continue
             text, hint = explain_cause(failure.cause)
             share = state.find_share(failure.share)
-            volume = state.failover_volumes.get(share.volume) if share and share.is_on_failover_volume else None
+            volume = state.held_volume(share.share_volume) if share else None
             if volume and volume.holder != node.name:
                 hint = move_back_advice(volume.name, node.name)
             ending = _("The warning ends with the next pass or verification, or with “share import finish”.")

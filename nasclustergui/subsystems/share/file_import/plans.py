@@ -94,7 +94,7 @@ def plan_create_import(
     if REQUIRED_CREDENTIALS[spec.source.kind]:
         title = _("The source's credentials stay on {node} until you finish the import").format(node=node)
         consequences.append(Consequence(Severity.INFO, title))
-    if share.is_on_failover_volume:
+    if share.share_volume.has_holder:
         title = _("The import runs only while {node} holds the volume").format(node=node)
         consequences.append(Consequence(Severity.INFO, title, _("After a failover, move the volume back.")))
     if facts.errors:

@@ -116,7 +116,7 @@ def import_nodes(state: ShareState, share: SmbShare) -> list[str]:
         names = [
             node.name
             for node in storage_nodes(state, share)
-            if (share.is_on_failover_volume or any(volume.name == share.volume for volume in node.volumes))
+            if (share.share_volume.has_holder or any(volume.name == share.volume for volume in node.volumes))
             and (mount := node.mount_of(share.path))
             and not mount.directory
         ]
@@ -140,7 +140,7 @@ def describe_destination(state: ShareState, name: str, node_name: str) -> Import
     node = state.node(node_name)
     if node is None or node_name not in import_nodes(state, share):
         text = _("{node} cannot reach the files of {name} now.").format(node=node_name, name=share.name)
-        hint = move_back_advice(share.volume, node_name) if share.is_on_failover_volume else ""
+        hint = move_back_advice(share.volume, node_name) if share.share_volume.has_holder else ""
         raise InvalidInput(text, field="node", hint=hint)
     storage = share_storage(node, share)
     return ImportDestination(

@@ -4,12 +4,13 @@ from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.parameters import size_limit, user_limit
 
 
 def has_subvolume_homes(share: SmbShare) -> bool:
-    return share.is_on_failover_volume and bool(user_limit(share))
+    return share.share_volume.supports(VolumeFeature.SUBVOLUMES) and bool(user_limit(share))
 
 
 def subvolume_home_problems(state: ShareState, shares: Sequence[SmbShare]) -> Iterator[Problem]:

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.home_folders.usage import UserHome, home_report, homes_in
@@ -39,7 +40,7 @@ def home_folder_problems(state: ShareState) -> Iterator[Problem]:
 def _unenforced_problem(share: SmbShare, users: Sequence[str], error: str) -> Problem:
     title = _("The limit per user in share {name} is not enforced for {users}")
     advice = [_("If this stays, edit the share and confirm its limit per user.")]
-    if share.is_on_failover_volume:
+    if share.share_volume.supports(VolumeFeature.SUBVOLUMES):
         advice.append(
             _("A folder that is in use gets its limit once its user disconnects. btrfs may also be counting.")
         )

@@ -5,8 +5,9 @@ from typing import NamedTuple
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Risk, Step
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystem.quotas import VolumeQuotas
-from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members, require_holder
+from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.home_folders.consequences import user_limit_consequences
 from nasclustergui.subsystems.share.home_folders.steps import apply_step, installation_steps
 from nasclustergui.subsystems.share.home_folders.usage import has_unenforced_homes, homes_in
@@ -38,10 +39,11 @@ def user_limit_change(
     is_complete = had_limit and homes_in(state, share) is not None and not has_unenforced_homes(state, share)
     if before and is_complete and user_limit(before) == size:
         return UserLimitChange()
-    node = maintaining_node(state, share)
+    node = storage_of(state, share).maintaining_node()
     members = [member.name for member in require_all_members(state)] if size and not had_limit else [node]
     volume = storage_of(state, share).prepare_user_limits(share.directory, quotas) if size else None
-    converts = share.is_on_failover_volume and before is not None and not (size and is_complete)
+    has_subvolumes = share.share_volume.supports(VolumeFeature.SUBVOLUMES)
+    converts = has_subvolumes and before is not None and not (size and is_complete)
     return UserLimitChange(
         preparation=(*(volume.steps if volume else ()), *installation_steps(members)),
         application=(apply_step(node, share, risk=Risk.CAUTION if converts else Risk.SAFE),),
@@ -51,12 +53,3 @@ def user_limit_change(
         ),
         locked_resources=volume.locked_resources if volume else (),
     )
-
-
-def maintaining_node(state: ShareState, share: SmbShare) -> str:
-    """Return the node whose timer maintains the limits, so that the two take turns."""
-    if share.is_on_failover_volume:
-        return require_holder(state, share.volume).name
-    admin_node = require_admin_node(state)
-    leader = state.node(admin_node.ctdb_leader)
-    return leader.name if leader and not leader.error else admin_node.name

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import AccessEffect, Consequence
+from nasclustergui.core.share_volume import FailoverShareVolume
 from nasclustergui.subsystems.share.failover.consequences import durability_consequence
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.move.exports import moved_export
@@ -44,7 +45,7 @@ def switch_consequences(
         port = with_volume_port(state, require_config(state), moved_export(move, move.export)).port
         yield Consequence(Severity.WARN, title, text.format(port=port))
     title = _("Older snapshots stay on volume {volume}").format(volume=move.source.volume)
-    if target.is_failover:
+    if isinstance(target.share_volume, FailoverShareVolume):
         text = _(
             "They no longer appear as previous versions, and that volume's retention removes them as before. "
             "Schedule the share's own snapshots afterwards."
@@ -57,7 +58,7 @@ def switch_consequences(
     yield Consequence(Severity.INFO, title, text)
     title = _("The old copy stays in {location} until you delete it").format(location=move.source)
     yield Consequence(Severity.INFO, title, _("No share or export reaches it."))
-    if target.is_failover:
+    if isinstance(target.share_volume, FailoverShareVolume):
         yield durability_consequence()
 
 

@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, without_repeats
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.guards import require_admin_node, require_holder
-from nasclustergui.subsystems.share.home_folders.plans import UserLimitChange, maintaining_node, user_limit_change
+from nasclustergui.subsystems.share.home_folders.plans import UserLimitChange, user_limit_change
 from nasclustergui.subsystems.share.home_folders.steps import apply_step
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare
 from nasclustergui.subsystems.share.move import steps
@@ -37,7 +37,7 @@ from nasclustergui.subsystems.share.smb.plans import require_features, require_m
 from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
 from nasclustergui.subsystems.share.storage.conversion import convert_share
 from nasclustergui.subsystems.share.storage.interface import SizeLimitChange
-from nasclustergui.subsystems.share.storage.lookup import storage_named
+from nasclustergui.subsystems.share.storage.lookup import storage_named, storage_of
 from nasclustergui.subsystems.share.subvolumes.consequences import leftover_limit
 from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 
@@ -94,7 +94,7 @@ def plan_move_share(
         *without_repeats((*limit.steps, *homes.preparation, *previous_versions)),
     )
     consequences = [*copy_consequences(share, move), *limit.consequences, *homes.consequences]
-    if not storage.is_failover:  # Those of a failover volume are about a new share's address.
+    if not storage.share_volume.has_holder:  # Those of a failover volume are about a new share's address.
         consequences += mount.consequences
     if copy_only:
         text = _("To switch, move it again without this option. That copies only what has changed.")
@@ -169,7 +169,7 @@ def _plan_follow(state: ShareState, facts: MoveFacts, move: ShareMove, cluster: 
         steps.install_step(mounts.node),
         close,
         *_size_limit(state, facts, moved).steps,
-        *([apply_step(maintaining_node(state, moved), moved)] if user_limit(moved) else ()),
+        *([apply_step(storage_of(state, moved).maintaining_node(), moved)] if user_limit(moved) else ()),
         *new_share_steps(state, share.name, move.target.volume, VolumeRoot(mounts.node, mounts.target.mount_path)),
     )
     plan = _part(move, cluster, follow, then=_plan_finish(state, facts, move, cluster))
@@ -227,8 +227,7 @@ def _registry_node(state: ShareState, *, avoided: str) -> ShareNode:
 
 def _converted(state: ShareState, share: SmbShare, target: MountedLocation) -> SmbShare:
     volume = target.location.volume
-    is_failover = volume in state.failover_volumes
-    return convert_share(share, volume, target.mount_path, is_failover=is_failover, directory=target.location.directory)
+    return convert_share(share, state.share_volume(volume), target.mount_path, directory=target.location.directory)
 
 
 def _size_limit(state: ShareState, facts: MoveFacts, moved: SmbShare) -> SizeLimitChange:

@@ -22,7 +22,7 @@ def target_volumes(state: ShareState, share: SmbShare) -> list[str]:
     if record and record.stage is MoveStage.SWITCHED:
         return [share.volume]
     volumes = shareable_volumes(state)
-    return [name for name in volumes if (name in state.failover_volumes) != share.is_on_failover_volume]
+    return [name for name in volumes if type(state.share_volume(name)) is not type(share.share_volume)]
 
 
 def default_directory(share: SmbShare, volume: str) -> str:
@@ -42,7 +42,7 @@ def resolve_move(state: ShareState, share: SmbShare, volume: str, directory: str
     storage = storage_named(state, volume)
     if volume not in shareable_volumes(state):
         raise InvalidInput(_("There is no started volume named “{volume}”.").format(volume=volume), field="volume")
-    if storage.is_failover == share.is_on_failover_volume:
+    if type(storage.share_volume) is type(share.share_volume):
         raise InvalidInput(_("A share can move only to a volume of the other kind."), field="volume")
     target = ShareLocation(volume, default_directory(share, volume) if directory is None else directory.strip("/"))
     record = move_record(share)

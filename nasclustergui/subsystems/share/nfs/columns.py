@@ -57,7 +57,7 @@ def _unmanaged_status(export: UnmanagedExport) -> StatusBadge:
 
 
 def _status(state: ShareState, export: NfsExport) -> StatusBadge:
-    if export.is_on_failover_volume:
+    if export.share_volume.has_holder:
         return _failover_status(state, export)
     servers = clustered_servers(state)
     serving = len(state.nfs.serving_nodes(export))
@@ -70,7 +70,7 @@ def _status(state: ShareState, export: NfsExport) -> StatusBadge:
 
 
 def _failover_status(state: ShareState, export: NfsExport) -> StatusBadge:
-    volume = state.failover_volumes.get(export.volume)
+    volume = state.held_volume(export.share_volume)
     holder = state.nfs.server(volume.holder if volume else "")
     if holder.error:
         return StatusBadge(DisplayState.UNKNOWN, _("Unknown"))
@@ -107,8 +107,8 @@ def mount_command(state: ShareState, export: NfsExport) -> str:
     With cached lookups, a save overwrites the file that another client has just renamed.
     Without `noacl`, an NFS 3 client of Ganesha 15 cannot create files.
     """
-    if export.is_on_failover_volume:
-        volume = state.failover_volumes.get(export.volume)
+    if export.share_volume.has_holder:
+        volume = state.held_volume(export.share_volume)
         port = "" if export.port == NFS_PORT else f",port={export.port}"
         options = f"hard,vers=4{port},lookupcache=none"
         return f"mount -t nfs -o {options} {volume.address}:{export.path} /mnt" if volume else ""

@@ -134,7 +134,7 @@ NFSv4 {{
 
 
 def _render_export(export: NfsExport) -> str:
-    if export.is_on_failover_volume:
+    if export.share_volume.has_holder:
         path = f"/run/nascluster-exports/{export.volume}/files/{export.directory}"
         return _for_volume(export.volume, _render_block(export, path, ["Name = VFS"]))
     back_end = ["Name = GLUSTER", 'Hostname = "localhost"', f'Volume = "{export.volume}"']

@@ -88,7 +88,7 @@ def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequenc
         yield Consequence(Severity.WARN, title, text)
     if export.read_write:
         yield umask_note(Severity.WARN if shares else Severity.INFO)
-    if export.is_on_failover_volume:
+    if export.share_volume.has_holder:
         yield from export_notes(state, export)
         return
     yield stale_content_warning()

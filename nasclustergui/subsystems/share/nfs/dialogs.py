@@ -8,6 +8,7 @@ from PySide6.QtWidgets import QLineEdit, QSpinBox
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.share.dialogs import FactsForm
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import squash_labels
@@ -78,7 +79,7 @@ class NfsExportDialog(StateForm[ShareState]):
         self.risks = RiskCheckBoxes(self)
         self.name = QLineEdit(export.name)
         volumes = sorted(
-            shareable_volumes(context.state), key=lambda name: (name in context.state.failover_volumes, name)
+            shareable_volumes(context.state), key=lambda name: (context.state.share_volume(name).has_holder, name)
         )
         self.volume = combo((volume, volume) for volume in ([export.volume] if name else volumes))
         self.directory = QLineEdit(export.directory)
@@ -98,7 +99,8 @@ class NfsExportDialog(StateForm[ShareState]):
         self._add_fields()
 
     def _update_placeholder(self) -> None:
-        needs_directory = self.volume.currentData() in self._state.failover_volumes
+        volume = self._state.share_volume(self.volume.currentData() or "")
+        needs_directory = bool(volume.missing_feature_reason(VolumeFeature.WHOLE_VOLUME_EXPORT))
         self.directory.setPlaceholderText("" if needs_directory else _("The whole volume"))
 
     def _add_fields(self) -> None:

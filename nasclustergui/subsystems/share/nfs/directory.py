@@ -13,13 +13,14 @@ from nasclustergui.core.plan import AccessEffect, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_script
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.access.consequences import access_consequences
 from nasclustergui.subsystems.share.access.prediction import with_folder_acl
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.consequences import overlapping_shares
 from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
-from nasclustergui.subsystems.share.nfs.servers import directory_node, export_root, require_config
+from nasclustergui.subsystems.share.nfs.servers import directory_node, require_config
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES
 from nasclustergui.subsystems.share.nfs.validation import MAX_ID
 from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
@@ -132,7 +133,7 @@ def _may_be_unused(state: ShareState, export: NfsExport) -> bool:
 
 
 def _path(export: NfsExport) -> str:
-    return f"{export_root(export)}/{export.directory}".rstrip("/")
+    return f"{export.share_volume.mount_point}/{export.directory}".rstrip("/")
 
 
 def _set_owner_step(node: str, export: NfsExport, ownership: DirectoryOwnership, action: str = "set") -> Step:
@@ -148,8 +149,8 @@ def _set_owner_step(node: str, export: NfsExport, ownership: DirectoryOwnership,
 
 def _directory_command(action: str, export: NfsExport, ownership: DirectoryOwnership) -> Command:
     script = load_script("share", "nfs", "directory.sh")
-    if export.is_on_failover_volume:
+    if export.share_volume.supports(VolumeFeature.SUBVOLUMES):
         script = _WITH_SUBVOLUMES + script
-    root = export_root(export)
+    root = export.share_volume.mount_point
     internal_names = () if export.directory else INTERNAL_NAMES
     return shell(script, action, root, export.directory, ownership.owner, ownership.mode, *internal_names)

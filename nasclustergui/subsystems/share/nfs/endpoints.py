@@ -6,12 +6,11 @@ from dataclasses import replace
 from nasclustergui.core.i18n import _
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.machines.service_catalog import NFS_PORT
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT, RPCBIND_PORT
-from nasclustergui.subsystems.share.nfs.failover import volume_log_advice
 from nasclustergui.subsystems.share.nfs.model import NfsExport, NfsServer, Squash, UnmanagedExport
-from nasclustergui.subsystems.share.nfs.servers import export_root
 from nasclustergui.subsystems.share.probes import (
     ServiceAddress,
     directory_interval,
@@ -34,7 +33,11 @@ def nfs_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
         probes += _anonymous_user_probes(state, nodes, export)
         probes += ordinary_user_probes(state, nodes, export)
         floating = [address for address in addresses if address.host in state.addresses_on(address.node)]
-        if export.read_write and not export.is_on_failover_volume and state.allows_round_trips(export.volume):
+        if (
+            export.read_write
+            and export.share_volume.supports(VolumeFeature.NFS_3)
+            and state.allows_round_trips(export.volume)
+        ):
             probes += (_round_trip_probe(export, address, address.next_in(floating)) for address in floating)
         yield Endpoint(
             key=f"share/nfs/{export.name}",
@@ -42,7 +45,7 @@ def nfs_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
             name=export.path,
             probes=tuple(probes),
             nodes=tuple(nodes),
-            depends_on=(storage_of(state, export).object_path(),),
+            depends_on=(export.share_volume.object_path,),
             open_action_id="share.nfs",
         )
     for server in state.nfs.servers:
@@ -53,8 +56,8 @@ def nfs_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
 def _serving_nodes_and_addresses(
     state: ShareState, profile: Profile, export: NfsExport
 ) -> tuple[list[str], list[ServiceAddress]]:
-    if export.is_on_failover_volume:
-        volume = state.failover_volumes.get(export.volume)
+    if export.share_volume.has_holder:
+        volume = state.held_volume(export.share_volume)
         if volume is None or not volume.holder:
             return [], []
         return [volume.holder], [ServiceAddress(volume.address, volume.holder)]
@@ -63,7 +66,7 @@ def _serving_nodes_and_addresses(
 
 
 def _server_cause(export: NfsExport, node: str) -> str:
-    return f"share/nfs/volume/{export.volume}" if export.is_on_failover_volume else f"share/nfs/{node}"
+    return f"share/nfs/volume/{export.volume}" if export.share_volume.has_holder else f"share/nfs/{node}"
 
 
 def _can_hold_addresses(state: ShareState, node: str) -> bool:
@@ -87,12 +90,12 @@ def _null_call(target: str, address: ServiceAddress, port: int, program: int, ve
 
 def _contact_probes(address: ServiceAddress, export: NfsExport) -> Iterator[Probe]:
     nfs = _null_call(_("NFS at {address}"), address, export.port, _NFS_PROGRAM, export.versions)
-    if export.is_on_failover_volume:
+    if export.share_volume.has_holder:
         nfs = replace(
             nfs,
             service=f"nfs of {export.volume}",
             explained_by=(_server_cause(export, address.node),),
-            advice=volume_log_advice(export.volume),
+            advice=export.share_volume.nfs_log_advice,
         )
     yield nfs
     if 3 in export.versions:
@@ -123,17 +126,13 @@ def _mount_probes(state: ShareState, export: NfsExport, address: ServiceAddress)
             is_standby=address.is_standby,
             interval=directory_interval(state),
             explained_by=(_server_cause(export, address.node), f"share/nfs/export/{export.name}"),
-            advice=(
-                volume_log_advice(export.volume)
-                if export.is_on_failover_volume
-                else _("See /var/log/ganesha/ganesha.log on the node.")
-            ),
+            advice=export.share_volume.nfs_log_advice,
         )
 
 
 def _local_path(state: ShareState, name: str, export: NfsExport) -> str:
     """Ganesha does not use the node's mount, but that has the same permissions and free space."""
-    root = export_root(export)
+    root = export.share_volume.mount_point
     node = state.node(name)
     return f"{root}/{export.directory}".rstrip("/") if node and node.is_on_mounted_volume(root) else ""
 
@@ -156,7 +155,7 @@ def _access_probes(state: ShareState, name: str, export: NfsExport) -> Iterator[
         site=ProbeSite.NODE,
         node=name,
         is_standby=not state.receives_clients(name),
-        is_lasting=not export.is_on_failover_volume,  # The next holder may be another node.
+        is_lasting=not export.share_volume.has_holder,  # The next holder may be another node.
         interval=directory_interval(state),
         explained_by=(
             _server_cause(export, name),

@@ -34,7 +34,7 @@ def with_needed_servers(state: ShareState, config: NfsConfig) -> NfsConfig:
 
 def with_volume_port(state: ShareState, config: NfsConfig, export: NfsExport) -> NfsExport:
     """Return the export with the port of its volume's server. Raises InvalidInput."""
-    if not storage_named(state, export.volume).is_failover:
+    if not storage_named(state, export.volume).share_volume.has_holder:
         return replace(export, volume_port=0)
     ports = {volume: exports[0].port for volume, exports in config.exports_by_failover_volume.items()}
     usable = VOLUME_PORTS if config.has_node_servers else (NFS_PORT, *VOLUME_PORTS)
@@ -45,10 +45,10 @@ def with_volume_port(state: ShareState, config: NfsConfig, export: NfsExport) ->
 
 
 def require_server_for(config: NfsConfig, export: NfsExport) -> None:
-    if export.is_on_failover_volume and not config.has_volume_servers:
+    if export.share_volume.has_holder and not config.has_volume_servers:
         text = _("NFS is not set up for failover volumes yet.")
         raise InvalidInput(text, field="volume", hint=_("Run the setup again to complete it."))
-    if not export.is_on_failover_volume and not config.has_node_servers:
+    if not export.share_volume.has_holder and not config.has_node_servers:
         text = _("While CTDB's cluster lock is in Ceph, only failover volumes can be exported.")
         raise InvalidInput(text, field="volume")
 
@@ -73,8 +73,3 @@ def export_notes(state: ShareState, export: NfsExport) -> Iterator[Consequence]:
     title = _("Clients mount from {address}, port {port}").format(address=address, port=export.port)
     text = _("When the volume moves, they pause, and keep their open files and their locks.")
     yield Consequence(Severity.INFO, title, text)
-
-
-def volume_log_advice(volume: str) -> str:
-    text = _("See “journalctl -u nascluster-nfs@{volume}” and /var/log/ganesha/volume-{volume}.log on the holder.")
-    return text.format(volume=volume)

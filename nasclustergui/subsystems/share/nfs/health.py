@@ -6,7 +6,6 @@ from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
-from nasclustergui.subsystems.share.nfs.failover import volume_log_advice
 from nasclustergui.subsystems.share.nfs.model import NfsExport, NfsServer
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers
 
@@ -66,7 +65,7 @@ def _volume_problems(state: ShareState, name: str, exports: list[NfsExport]) -> 
         key=f"share/nfs/volume/{name}",
         severity=Severity.CRITICAL if missing else Severity.WARN,
         title=title.format(node=holder.node, n=restarts, exports=summarize_names([export.path for export in missing])),
-        text=volume_log_advice(name),
+        text=volume.share_volume.nfs_log_advice,
         action=_show_action(),
         subject=holder.node,
         fails_clients=bool(missing),

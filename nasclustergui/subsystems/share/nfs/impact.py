@@ -33,7 +33,7 @@ def nfs_takeover_effects(state: ShareState, scenario: FailureScenario) -> Iterat
         if address.node in scenario.failed_nodes:
             volumes = {volume.name for volume in state.volumes_at(address.address)}
             served = filter(state.nfs.server(address.node).serves, state.nfs.exports)
-            exports = [export for export in served if export.volume in volumes or not export.is_on_failover_volume]
+            exports = [export for export in served if export.volume in volumes or not export.share_volume.has_holder]
             for node in set(address.configured_nodes) - scenario.offline_nodes:
                 member = state.ctdb_member(node)
                 if member and member.is_ok and not all(map(state.nfs.server(node).can_take_over, exports)):

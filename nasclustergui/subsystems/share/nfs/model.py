@@ -6,6 +6,7 @@ from ipaddress import ip_address, ip_network
 
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
+from nasclustergui.core.share_volume import FailoverShareVolume, GlusterShareVolume, ShareVolume
 from nasclustergui.core.stored import stored_as
 from nasclustergui.machines.service_catalog import NFS_PORT
 
@@ -52,8 +53,8 @@ class NfsExport:
     volume_port: int = 0
 
     @property
-    def is_on_failover_volume(self) -> bool:
-        return bool(self.volume_port)
+    def share_volume(self) -> ShareVolume:
+        return (FailoverShareVolume if self.volume_port else GlusterShareVolume)(self.volume)
 
     @property
     def port(self) -> int:
@@ -97,13 +98,13 @@ class NfsConfig:
     @property
     def node_exports(self) -> tuple[NfsExport, ...]:
         """The exports that every node serves."""
-        return tuple(export for export in self.exports if not export.is_on_failover_volume)
+        return tuple(export for export in self.exports if not export.share_volume.has_holder)
 
     @property
     def exports_by_failover_volume(self) -> dict[str, list[NfsExport]]:
         volumes: dict[str, list[NfsExport]] = {}
         for export in self.exports:
-            if export.is_on_failover_volume:
+            if export.share_volume.has_holder:
                 volumes.setdefault(export.volume, []).append(export)
         return volumes
 
@@ -220,12 +221,12 @@ class NfsServer:
 
     def can_take_over(self, export: NfsExport) -> bool:
         """Return whether clients would find the export here after their address has moved."""
-        if export.is_on_failover_volume:
+        if export.share_volume.has_holder:
             return self.can_serve_volumes and not self.error and export in (self.config.exports if self.config else ())
         return self.serves(export)
 
     def serves(self, export: NfsExport) -> bool:
-        if export.is_on_failover_volume:
+        if export.share_volume.has_holder:
             return self.volume_server(export.volume).serves(export)
         is_loaded = self.responds and self.config is not None and export.id in self.loaded_export_ids
         return is_loaded and export.id not in (*self.unavailable_export_ids, *self.replaced_dir_export_ids)

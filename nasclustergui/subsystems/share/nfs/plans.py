@@ -54,14 +54,14 @@ def plan_create_export(
     if existing := config.find_export(export.name):
         error = AlreadyInEffect if existing == replace(export, id=existing.id) else NameTaken
         raise error(_("Export {name} already exists.").format(name=export.name), field="name")
-    volume = state.volumes.get(export.volume)
-    if not export.is_on_failover_volume and not (volume and volume.is_started):
+    volume = export.share_volume
+    if not state.is_started(volume):
         text = _("There is no started volume named “{volume}”.").format(volume=export.volume)
         raise InvalidInput(text, field="volume")
     require_server_for(config, export)
     check_export_risks(state, None, export, accepted)
     locking_steps = tuple(posix_locking_steps(state, export, (*config.exports, export)))
-    notes = () if export.is_on_failover_volume else (readdir_failure_note(), volume_options_consequence(export.volume))
+    notes = () if volume.has_holder else (readdir_failure_note(), volume_options_consequence(export.volume))
     plan = _plan_exports(
         state,
         (*config.exports, export),
@@ -78,7 +78,7 @@ def plan_create_export(
     )
     preparation = tuple(directory_steps(state, export, owner))
     locked = list(LOCKED_RESOURCES)
-    if not export.is_on_failover_volume:
+    if not volume.has_holder:
         mounting = volume_steps(state, export.volume, plan.nodes)
         preparation = (*mounting, *preparation, *_round_trip_steps(state, export.volume))
         locked.append(f"gluster/{export.volume}/settings")

@@ -12,7 +12,6 @@ from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystems.share.access.grants import has_access_list
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport, Squash
-from nasclustergui.subsystems.share.storage.lookup import storage_of
 
 
 class NfsRisk(StrEnum):
@@ -29,7 +28,7 @@ def accepted_risks(options: object) -> tuple[NfsRisk, ...]:
 
 def loses_updates(state: ShareState, export: NfsExport) -> bool:
     """Return whether a client can lose the changes of another one, also through another export."""
-    if not storage_of(state, export).lost_updates_reason() or not export.read_write:
+    if not export.share_volume.lost_updates_reason or not export.read_write:
         return False
     others = (other for other in state.nfs.exports if other.name != export.name and _overlap(export, other))
     clients = {*export.read_write, *export.read_only, *(client for other in others for client in other.read_write)}
@@ -52,7 +51,7 @@ def check_export_risks(
     """Raise InvalidInput if the export is new or widened, and has a risk that is not accepted."""
     has_more_clients = before is None or _has_more_clients(before, export)
     if has_more_clients and loses_updates(state, export) and NfsRisk.LOST_UPDATES not in accepted:
-        text = storage_of(state, export).lost_updates_reason()
+        text = export.share_volume.lost_updates_reason
         hint = _("Export from a failover volume instead, name a single client, or accept this (--accept-lost-updates).")
         raise InvalidInput(text, hint=hint, field=NfsRisk.LOST_UPDATES)
     if has_more_clients or (before is not None and _squashes_less(before, export)):

@@ -2,10 +2,7 @@
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.failover.model import failover_mount_point
-from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, NfsServer
 from nasclustergui.subsystems.share.storage.lookup import storage_of
 
@@ -32,13 +29,8 @@ def require_config(state: ShareState) -> NfsConfig:
     return state.nfs.config
 
 
-def export_root(export: NfsExport) -> str:
-    """Return where the nodes mount the export's volume."""
-    return failover_mount_point(export.volume) if export.is_on_failover_volume else mount_point(export.volume)
-
-
 def directory_node(state: ShareState, export: NfsExport) -> str:
     """Return a node on which the export's directory can be changed. Raises InvalidInput."""
-    if export.is_on_failover_volume:
-        return storage_of(state, export).prepare_share("", require_admin_node(state)).node.name
+    if export.share_volume.has_holder:
+        return storage_of(state, export).changing_node().name
     return clustered_servers(state)[0].node

@@ -7,6 +7,7 @@ from ipaddress import ip_network
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, GANESHA_NOBODY, NfsExport
 from nasclustergui.subsystems.share.reserved import is_probe_share
 from nasclustergui.subsystems.share.smb.validation import refuse_internal_directory, validate_directory
@@ -40,12 +41,11 @@ def validate_export(export: NfsExport, *, is_new: bool = True) -> NfsExport:
         raise InvalidInput(text, field="read_only")
     if not export.versions or not set(export.versions) <= {3, 4}:
         raise InvalidInput(_("Choose NFS 3, NFS 4 or both."), field="versions")
-    if export.is_on_failover_volume and 3 in export.versions:
-        text = _("Failover volumes are exported with NFS 4 only, because NFS 3 has no locks that could move with them.")
-        raise InvalidInput(text, field="versions")
-    if export.is_on_failover_volume and not directory:
-        text = _("A failover volume cannot be exported as a whole, because NFS would not reach its shares' subvolumes.")
-        raise InvalidInput(text, field="directory", hint=_("Export a directory instead."))
+    volume = export.share_volume
+    if 3 in export.versions and (reason := volume.missing_feature_reason(VolumeFeature.NFS_3)):
+        raise InvalidInput(reason, field="versions")
+    if not directory and (reason := volume.missing_feature_reason(VolumeFeature.WHOLE_VOLUME_EXPORT)):
+        raise InvalidInput(reason, field="directory", hint=_("Export a directory instead."))
     anonymous_ids = {export.anonymous_uid, export.anonymous_gid} - (set() if is_new else {GANESHA_NOBODY})
     if not all(0 < number <= MAX_ID for number in anonymous_ids):
         raise InvalidInput(_("The anonymous IDs must be between 1 and {maximum}.").format(maximum=MAX_ID))

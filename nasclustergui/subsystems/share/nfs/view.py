@@ -60,7 +60,7 @@ class ExportsTable(ShareStateTable[ExportRow]):
                 (_("Served by"), ", ".join(self.state.nfs.serving_nodes(export))),
                 (_("Mount command"), mount_command(self.state, export)),
             ]
-            if not export.is_on_failover_volume:
+            if export.share_volume.lost_updates_reason:
                 limit = stale_content_warning()
                 facts.append((_("Known limit"), join_sentences(limit.title, limit.text)))
         return RowDescription(_("NFS export"), nfs_export_path(row.key), facts)

@@ -6,6 +6,7 @@ from pathlib import PurePosixPath
 
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.share.model import parse_smb_bool
 from nasclustergui.subsystems.share.permissions.acl_evaluation import check_posix_acl, check_windows_acl
 from nasclustergui.subsystems.share.permissions.model import (
@@ -130,8 +131,12 @@ class _AccessEvaluation:
             return "entry-timeout" in node.long_mount_caches.get(mount.path, "")
         return share.uses_libgfapi
 
+    @property
+    def _has_posix_checks(self) -> bool:
+        return self._rules.share.share_volume.supports(VolumeFeature.POSIX_CHECKS)
+
     def traversal_notes(self) -> Iterator[str]:
-        for path in () if self._rules.share.is_on_failover_volume else self._ancestors:
+        for path in () if self._has_posix_checks else self._ancestors:
             if self._root_reason() or self._posix(path, stat.S_IXOTH).is_allowed:
                 continue
             if self._is_opened_by_listing(path):
@@ -192,7 +197,7 @@ class _AccessEvaluation:
 
     def _find_dropped_groups(self) -> set[str]:
         """Return the user's groups that the mount does not send to the bricks."""
-        if self._rules.share.is_on_failover_volume or any(
+        if self._has_posix_checks or any(
             volume.name == self._rules.share.volume and volume.resolves_groups for volume in self._rules.node.volumes
         ):
             return set()

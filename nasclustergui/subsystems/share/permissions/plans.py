@@ -10,6 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import AccessEffect, Consequence, FileChange, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.text import printable
 from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
@@ -190,7 +191,8 @@ def _consequences(
             "To keep someone out, replace the permissions of the contents too."
         )
         title = _("Existing subfolders and files keep their permissions")
-        yield Consequence(Severity.INFO, title, "" if share.is_on_failover_volume else text)
+        has_posix_checks = share.share_volume.supports(VolumeFeature.POSIX_CHECKS)
+        yield Consequence(Severity.INFO, title, "" if has_posix_checks else text)
     yield from shared_with_nfs_warnings(state, share)
     yield Consequence(Severity.INFO, _("Clients keep their access to files that are already open"))
 

@@ -7,6 +7,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
@@ -23,7 +24,7 @@ class Precaution(NamedTuple):
 
 def read_volume_snapshots(cluster: Cluster, share: SmbShare, job: Job) -> VolumeSnapshots | None:
     """Return what `plan_precaution` needs besides the shares' state. An unreadable volume must not keep access open."""
-    if share.is_on_failover_volume:
+    if share.share_volume.supports(VolumeFeature.SUBVOLUMES):
         return None
     try:
         return cluster.read_volume_snapshots(share.volume, job)
@@ -34,7 +35,7 @@ def read_volume_snapshots(cluster: Cluster, share: SmbShare, job: Job) -> Volume
 def plan_precaution(state: ShareState, share: SmbShare, snapshots: VolumeSnapshots | None, cluster: str) -> Precaution:
     """If the volume cannot take a snapshot now, there are no steps, and a consequence says why."""
     try:
-        if share.is_on_failover_volume:
+        if share.share_volume.supports(VolumeFeature.SUBVOLUMES):
             plan = plan_create_snapshot(state, share.name, SNAPSHOT_LABEL, cluster)
         elif snapshots:
             plan = snapshots.precaution_plan(SNAPSHOT_LABEL)

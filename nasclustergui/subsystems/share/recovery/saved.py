@@ -7,9 +7,9 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
 from nasclustergui.core.command import Secret
-from nasclustergui.subsystems.share.failover.model import MOUNT_ROOT as FAILOVER_ROOT
+from nasclustergui.core.share_volume import FAILOVER_ROOT, GLUSTER_ROOT, share_volume_at
 from nasclustergui.subsystems.share.model import ShareNode, SmbShare, VolumeMount, parse_smb_bool
-from nasclustergui.subsystems.share.mounts import MOUNT_ROOT, mount_point
+from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, parse_config
 from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport
 from nasclustergui.subsystems.share.parse.config import inherited_parameters, parse_sections
@@ -145,8 +145,8 @@ def _on_its_volume(share: SmbShare, former_mount: VolumeMount | None) -> SmbShar
         moved = {name: root.join(former_root.split(value)) for name, value in share.parameters.items()}
         share = replace(share, parameters=moved)
     path = posixpath.normpath(share.path)
-    for root in (MOUNT_ROOT, FAILOVER_ROOT):
+    for root in (GLUSTER_ROOT, FAILOVER_ROOT):
         if path.startswith(f"{root}/"):
             volume, _slash, directory = path.removeprefix(f"{root}/").partition("/")
-            return replace(share, volume=volume, directory=directory, is_on_failover_volume=root == FAILOVER_ROOT)
+            return share.placed_on(share_volume_at(volume, f"{root}/{volume}"), directory)
     return share

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.snapshot_schedules import SnapshotSchedule
 from nasclustergui.subsystems.share.model import SmbShare
 from nasclustergui.subsystems.share.subvolumes.parameters import SCHEDULES, format_schedules, subvolume_name
@@ -15,7 +16,7 @@ def with_volume_schedules(shares: Iterable[SmbShare], schedules: Sequence[Snapsh
     for share in shares:
         own = [schedule for schedule in schedules if schedule.volume == share.volume]
         subvolume = share.volume, subvolume_name(share)
-        gets_them = bool(own) and share.is_on_failover_volume and subvolume not in scheduled
+        gets_them = bool(own) and share.share_volume.supports(VolumeFeature.SUBVOLUMES) and subvolume not in scheduled
         scheduled.add(subvolume)
         added = {SCHEDULES: format_schedules(own)} if gets_them else {}
         result.append(replace(share, parameters={**share.parameters, **added}))

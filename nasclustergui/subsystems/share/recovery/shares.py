@@ -8,6 +8,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.changes.parameters import has_change_log
 from nasclustergui.subsystems.share.changes.steps import change_log_steps
@@ -26,7 +27,6 @@ from nasclustergui.subsystems.share.nfs.setup import node_steps, node_warnings
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
-from nasclustergui.subsystems.share.recovery.volume_kinds import volume_root
 from nasclustergui.subsystems.share.round_trips import enable_steps
 from nasclustergui.subsystems.share.smb.bin_guard import missing_guard_steps
 from nasclustergui.subsystems.share.smb.parameters import share_spec
@@ -59,11 +59,11 @@ def volume_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
     nodes = require_all_members(state)
     names = [node.name for node in nodes]
     admin_node = require_admin_node(state).name
-    for volume in _volumes_on_all_nodes(state, saved):
+    for volume in _volumes_on_all_nodes(saved):
         if unmounted := [node.name for node in nodes if not node.is_on_mounted_volume(mount_point(volume))]:
             yield volume_options_step(volume, admin_node)
             yield from mount_steps(volume, unmounted)
-    if not all(share.is_on_failover_volume for share in saved.shares):
+    if not all(share.share_volume.has_holder for share in saved.shares):
         yield from clustered_lock_steps(state, admin_node).steps
     if any(share_spec(share).previous_versions for share in saved.shares):
         yield from missing_version_service_steps(state)
@@ -78,33 +78,32 @@ def volume_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
 
 def missing_directory_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
     """Create the directories that the backup excluded. Restored ones keep their permissions, even if they are empty."""
-    admin_node = require_admin_node(state)
     for share in saved.shares:
-        storage = storage_of(state, share)
-        node = storage.working_nodes()[0] if storage.is_failover else admin_node
+        node = storage_of(state, share).changing_node()
         if share.directory and "%" not in share.directory:
-            step = directory_step(node.name, volume_root(state, share.volume), _path(state, share), share_spec(share))
-            yield _unless_it_exists(state, share, step)
+            step = directory_step(node.name, share.share_volume.mount_point, _path(share), share_spec(share))
+            yield _unless_it_exists(share, step)
     for export in saved.exports:
         if export.directory:
-            yield from (_unless_it_exists(state, export, step) for step in directory_steps(state, export, owner=""))
+            yield from (_unless_it_exists(export, step) for step in directory_steps(state, export, owner=""))
 
 
-def _unless_it_exists(state: ShareState, item: SmbShare | NfsExport, step: Step) -> Step:
-    path = _path(state, item)
-    subvolume = f"{volume_root(state, item.volume)}/{item.directory.partition('/')[0]}"
-    arguments = (path, subvolume if item.is_on_failover_volume else "", *step.command.argv)
+def _unless_it_exists(item: SmbShare | NfsExport, step: Step) -> Step:
+    path = _path(item)
+    subvolume = f"{item.share_volume.mount_point}/{item.directory.partition('/')[0]}"
+    has_subvolumes = item.share_volume.supports(VolumeFeature.SUBVOLUMES)
+    arguments = (path, subvolume if has_subvolumes else "", *step.command.argv)
     command = shell(_UNLESS_IT_EXISTS, *arguments, timeout=step.command.timeout)
     return replace(step, title=_("Create {path} if it is missing").format(path=path), command=command)
 
 
-def _path(state: ShareState, item: SmbShare | NfsExport) -> str:
-    return f"{volume_root(state, item.volume)}/{item.directory}"
+def _path(item: SmbShare | NfsExport) -> str:
+    return f"{item.share_volume.mount_point}/{item.directory}"
 
 
-def _volumes_on_all_nodes(state: ShareState, saved: SavedServer) -> list[str]:
-    volumes = {share.volume for share in saved.shares} | {export.volume for export in saved.exports}
-    return sorted(volumes - state.failover_volumes.keys())
+def _volumes_on_all_nodes(saved: SavedServer) -> list[str]:
+    volumes = {share.share_volume for share in saved.shares} | {export.share_volume for export in saved.exports}
+    return sorted(volume.name for volume in volumes if not volume.has_holder)
 
 
 def serving_steps(state: ShareState, saved: SavedServer, nfs: NfsSetupFacts) -> Iterator[Step]:
@@ -180,7 +179,7 @@ def _has_export(config: NfsConfig, export: NfsExport) -> bool:
 
 
 def _afterwards(state: ShareState, saved: SavedServer, config: NfsConfig | None) -> ShareState:
-    mounts = [VolumeMount(volume, mount_point(volume)) for volume in _volumes_on_all_nodes(state, saved)]
+    mounts = [VolumeMount(volume, mount_point(volume)) for volume in _volumes_on_all_nodes(saved)]
     members = tuple(node.name for node in state.clustered_nodes)
     shares = {share.name.lower(): share for share in state.shares}
     shares |= {share.name.lower(): replace(share, nodes=members) for share in saved.shares}
@@ -197,7 +196,7 @@ def share_consequences(state: ShareState, saved: SavedServer, nfs: NfsSetupFacts
         text = _("NFS clients must mount the exports again.") if saved.exports else ""
         title = _("Restores these shares and exports: {names}").format(names=summarize_names(names, 20))
         yield Consequence(Severity.INFO, title, text)
-    if not all(share.is_on_failover_volume for share in saved.shares):
+    if not all(share.share_volume.has_holder for share in saved.shares):
         yield from clustered_lock_steps(state, require_admin_node(state).name).consequences
     config = state.nfs.config or NfsConfig()
     replaced = [

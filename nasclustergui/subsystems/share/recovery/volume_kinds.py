@@ -6,10 +6,9 @@ from dataclasses import replace
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.share.failover.consequences import address_consequence
-from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.failover import with_volume_port
 from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
@@ -17,13 +16,13 @@ from nasclustergui.subsystems.share.smb.parameters import edited_parameters, sha
 from nasclustergui.subsystems.share.storage.conversion import convert_share
 
 
-def volume_root(state: ShareState, volume: str) -> str:
-    return failover_mount_point(volume) if volume in state.failover_volumes else mount_point(volume)
-
-
 def on_present_volumes(state: ShareState, saved: SavedServer) -> SavedServer:
     """Leave out the export of a whole failover volume, which NFS cannot serve."""
-    exports = (export for export in saved.exports if export.directory or export.volume not in state.failover_volumes)
+    exports = (
+        export
+        for export in saved.exports
+        if export.directory or state.share_volume(export.volume).supports(VolumeFeature.WHOLE_VOLUME_EXPORT)
+    )
     return replace(
         saved,
         shares=tuple(_fitted_share(state, share) for share in saved.shares),
@@ -32,26 +31,27 @@ def on_present_volumes(state: ShareState, saved: SavedServer) -> SavedServer:
 
 
 def _fitted_share(state: ShareState, share: SmbShare) -> SmbShare:
-    is_failover = share.volume in state.failover_volumes
-    if is_failover == share.is_on_failover_volume:
+    volume = state.share_volume(share.volume)
+    if volume == share.share_volume:
         return share
-    if is_failover and "/" in share.directory:  # The plan names the limits that are lost.
+    lacks_quotas = not volume.supports(VolumeFeature.QUOTAS)
+    if lacks_quotas and "/" in share.directory:  # The plan names the limits that are lost.
         share = replace(share, parameters=edited_parameters(share, replace(share_spec(share), size_limit=0)))
-    if is_failover and user_limit(share) and (size_limit(share) or "/" in share.directory):
+    if lacks_quotas and user_limit(share) and (size_limit(share) or "/" in share.directory):
         share = replace(share, parameters=edited_parameters(share, replace(share_spec(share), user_limit=0)))
-    return convert_share(share, share.volume, volume_root(state, share.volume), is_failover=is_failover)
+    return convert_share(share, volume, volume.mount_point)
 
 
 def _fitted_export(state: ShareState, export: NfsExport) -> NfsExport:
     """Its port is only provisional, until the exports are merged with the present ones."""
     export = with_volume_port(state, NfsConfig(), export)
-    return replace(export, versions=(4,)) if export.is_on_failover_volume else export
+    return export if export.share_volume.supports(VolumeFeature.NFS_3) else replace(export, versions=(4,))
 
 
 def conversion_consequences(state: ShareState, before: SavedServer, after: SavedServer) -> Iterator[Consequence]:
     items: list[SmbShare | NfsExport] = [*after.shares, *after.exports]
-    for name in sorted({item.volume for item in items if item.is_on_failover_volume}):
-        yield address_consequence(state.failover_volumes[name].address)
+    for name in sorted({item.volume for item in items if item.share_volume.has_holder}):
+        yield address_consequence(state.require_failover_volume(name).address)
     limited = {share.name for share in after.shares if user_limit(share)}
     if names := [share.name for share in before.shares if user_limit(share) and share.name not in limited]:
         title = _("These shares lose their limit per user: {names}").format(names=summarize_names(names))

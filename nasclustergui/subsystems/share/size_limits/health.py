@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.availability import is_share_full, serving_nodes
 from nasclustergui.subsystems.share.model import ShareState, ShareUsage, SmbShare
@@ -48,9 +49,9 @@ def size_limit_problems(state: ShareState) -> Iterator[Problem]:
                 advice=(
                     _("If the directory's quota was changed or removed, edit the share's size limit."),
                     *(
-                        ()
-                        if share.is_on_failover_volume
-                        else (_("The volume option features.quota-deem-statfs must be on."),)
+                        (_("The volume option features.quota-deem-statfs must be on."),)
+                        if share.share_volume.supports(VolumeFeature.QUOTAS)
+                        else ()
                     ),
                 ),
                 action=action,

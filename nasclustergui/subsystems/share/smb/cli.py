@@ -15,6 +15,7 @@ from nasclustergui.core.access.texts import grant_lines
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import smb_share_path
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_size
 from nasclustergui.session.session import Session
@@ -100,7 +101,8 @@ def create(session: Session, options: Namespace) -> Exit:
     spec = replace(preset_spec(state, SharePurpose(options.preset), name=options.name), **settings)
     storage = storage_named(state, spec.volume)
     require_features(storage, spec)
-    quotas = _read_quotas(session, spec.volume) if spec.has_limit and not storage.is_failover else None
+    needs_quotas = spec.has_limit and storage.share_volume.supports(VolumeFeature.QUOTAS)
+    quotas = _read_quotas(session, spec.volume) if needs_quotas else None
     plan = plan_create_share(state, spec, session.profile.name, quotas, accepted=accepted_risks(options))
     return run_plan_command(session, plan, options)
 
@@ -108,8 +110,9 @@ def create(session: Session, options: Namespace) -> Exit:
 def edit(session: Session, options: Namespace) -> Exit:
     changes = _given_settings(options)
     state = read_fresh_state(session)
-    volume = require_registry_share(state, options.name).gluster_volume
-    quotas = _read_quotas(session, volume) if volume and changes.keys() & LIMIT_FIELDS else None
+    volume = require_registry_share(state, options.name).share_volume
+    needs_quotas = changes.keys() & LIMIT_FIELDS and volume.supports(VolumeFeature.QUOTAS)
+    quotas = _read_quotas(session, volume.name) if needs_quotas else None
     plan = plan_edit_share(
         state,
         options.name,

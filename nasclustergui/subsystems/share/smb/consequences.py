@@ -5,13 +5,16 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence
+from nasclustergui.core.share_volume import ShareVolume, VolumeFeature
 from nasclustergui.subsystems.share.home_folders.consequences import shared_limit_consequences
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.bin_parameters import has_flat_bins
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
 
 
-def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -> Iterator[Consequence]:
+def setting_consequences(
+    current: ShareSpec, spec: ShareSpec, node: ShareNode, volume: ShareVolume
+) -> Iterator[Consequence]:
     if spec.guest:
         yield _guest_consequence(spec, node)
     elif not spec.users:
@@ -52,8 +55,7 @@ def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
         yield Consequence(Severity.INFO, _("Deleted files use space until their user empties the recycle bin"), text)
     if spec.recycle_bin and not current.recycle_bin:
         yield temporary_files_consequence()
-    is_on_failover_volume = any(agent.definition.name == spec.volume for agent in node.volume_agents)
-    if spec.previous_versions and not current.previous_versions and not is_on_failover_volume:
+    if spec.previous_versions and not current.previous_versions and not volume.supports(VolumeFeature.SUBVOLUMES):
         title = _("Scheduled snapshots of {volume} appear as previous versions").format(volume=spec.volume)
         text = _("The volume needs a snapshot schedule, and the snapshots must be activated (activate-on-create).")
         yield Consequence(Severity.INFO, title, text)

@@ -12,6 +12,7 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.units import parse_size
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.domain.search_dialog import add_domain_search
@@ -143,7 +144,7 @@ class _ShareForm(FormDialog):
 
     def _offer_fast_writes(self, volume: str) -> None:
         switch = self.switches["fast_writes"]
-        is_offered = volume in self._state.failover_volumes
+        is_offered = self._state.share_volume(volume).supports(VolumeFeature.FAST_WRITES)
         switch.setVisible(is_offered)
         switch.setChecked(is_offered and switch.isChecked())
 
@@ -208,10 +209,6 @@ def _size_text(size: int) -> str:
     return str(size or "")
 
 
-def _volume_label(state: ShareState, name: str) -> str:
-    return _("{volume} (failover)").format(volume=name) if name in state.failover_volumes else name
-
-
 class CreateShareDialog(_ShareForm):
     def __init__(self, context: ShareDialogContext, *, volume: str = "") -> None:
         super().__init__(
@@ -221,7 +218,7 @@ class CreateShareDialog(_ShareForm):
             ShareSpec(name="", volume=""),
         )
         self.name = QLineEdit()
-        self.volume = combo((_volume_label(context.state, name), name) for name in shareable_volumes(context.state))
+        self.volume = combo((context.state.share_volume(name).label, name) for name in shareable_volumes(context.state))
         if volume:
             self.volume.setCurrentIndex(self.volume.findData(volume))
         self.purpose = combo(
@@ -261,7 +258,8 @@ class CreateShareDialog(_ShareForm):
         spec = replace(self._preset(), name=name, directory=self.directory.text().strip() or name, **self._settings())
         storage = storage_named(self._state, spec.volume)
         require_features(storage, spec)
-        quotas = self._require_quotas(spec.volume) if spec.has_limit and not storage.is_failover else None
+        needs_quotas = spec.has_limit and storage.share_volume.supports(VolumeFeature.QUOTAS)
+        quotas = self._require_quotas(spec.volume) if needs_quotas else None
         return plan_create_share(self._state, spec, self._cluster_name, quotas, accepted=self.risks.accepted())
 
 
@@ -277,14 +275,15 @@ class EditShareDialog(_ShareForm):
             self._initial["size_limit"] = None
         if has_unenforced_homes(context.state, share):
             self._initial["user_limit"] = None
-        self._volume = share.gluster_volume
+        self._volume = share.share_volume
         self._build_form()
         self._offer_fast_writes(share.volume)
         self._show_fields_for(spec)
 
     def make_plan(self) -> Plan:
         changes = {name: value for name, value in self._settings().items() if value != self._initial[name]}
-        quotas = self._require_quotas(self._volume) if self._volume and changes.keys() & LIMIT_FIELDS else None
+        needs_quotas = changes.keys() & LIMIT_FIELDS and self._volume.supports(VolumeFeature.QUOTAS)
+        quotas = self._require_quotas(self._volume.name) if needs_quotas else None
         return plan_edit_share(
             self._state, self._name, changes, self._cluster_name, quotas, accepted=self.risks.accepted()
         )
@@ -309,7 +308,7 @@ class ConnectDialog(DialogFrame):
         hint = ""
         if storage_of(state, share).dns_name():
             hint = _("Clients that use this name log in with Kerberos. The address keeps working, with NTLM.")
-        elif share.is_on_failover_volume:
+        elif share.share_volume.has_holder:
             hint = _("Only this address leads to the node that holds the volume.")
         elif len(state.general_addresses) > 1:
             hint = _("To spread the clients, give all floating addresses one DNS name.")

@@ -21,7 +21,6 @@ from nasclustergui.subsystems.share.domain.endpoints import (
     kerberos_id_probes,
     volume_name_probes,
 )
-from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import volume_root
 from nasclustergui.subsystems.share.probes import (
@@ -45,7 +44,6 @@ from nasclustergui.subsystems.share.smb.access import (
 from nasclustergui.subsystems.share.smb.domain_names import domain_name_probes
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
 from nasclustergui.subsystems.share.smb.parameters import parse_list, preset_modules
-from nasclustergui.subsystems.share.storage.failover import FILE_ID_MODULE
 from nasclustergui.subsystems.share.storage.lookup import storage_of
 from nasclustergui.subsystems.share.storage.version_parameters import SNAPSHOT_DIRECTORY, UNIT, has_checked_versions
 
@@ -64,7 +62,7 @@ def smb_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
             continue
         storage = storage_of(state, share)
         own_addresses = [address for address in addresses if address.node in share.nodes]
-        if storage.is_failover:
+        if share.share_volume.has_holder:
             own_addresses = [address for address in own_addresses if address.host in storage.client_addresses()]
         probes = [_contact_probe(nodes[address.node], address) for address in own_addresses]
         for node in nodes.values():
@@ -83,7 +81,7 @@ def smb_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
             name=share.name,
             probes=tuple(probes),
             nodes=share.nodes,
-            depends_on=volume_dependencies(share.gluster_volume),
+            depends_on=() if share.share_volume.has_holder else volume_dependencies(share.volume),
             open_action_id=f"share.smb:{share.name}",
             unchecked_reason=_unchecked_access_reason(nodes.values(), share),
         )
@@ -94,7 +92,8 @@ def settings_probes(state: ShareState, share: SmbShare) -> Iterator[Probe]:
     for node in healthy_nodes(state):
         if node.name in share.nodes:
             has_own_path = not share.uses_libgfapi and bool(_local_path(node, share))
-            holder = {"holder_mount": failover_mount_point(share.volume)} if share.is_on_failover_volume else {}
+            volume = share.share_volume
+            holder = {"holder_mount": volume.mount_point} if volume.has_holder else {}
             yield _program_probe(
                 "smb_settings.admit_clients",
                 _("SMB share {name}").format(name=share.name),
@@ -106,10 +105,10 @@ def settings_probes(state: ShareState, share: SmbShare) -> Iterator[Probe]:
 
 def holder_access_probes(state: ShareState, share: SmbShare) -> Iterator[Probe]:
     """Yield the access probe for each node that may come to hold the share's failover volume."""
-    for node in healthy_nodes(state) if share.is_on_failover_volume else ():
+    for node in healthy_nodes(state) if share.share_volume.has_holder else ():
         if node.name in share.nodes and (path := _local_path(node, share)):
             probe = _access_probe(state, node, share, path)
-            arguments = {**probe.arguments, "holder_mount": failover_mount_point(share.volume)}
+            arguments = {**probe.arguments, "holder_mount": share.share_volume.mount_point}
             yield replace(probe, kind="shares.holder_access", arguments=arguments, is_lasting=True)
 
 
@@ -218,7 +217,7 @@ def _access_probe(state: ShareState, node: ShareNode, share: SmbShare, path: str
         level=ProbeLevel.ACCESS,
         site=ProbeSite.NODE,
         node=node.name,
-        is_lasting=not share.is_on_failover_volume,  # The next holder may be another node.
+        is_lasting=not share.share_volume.has_holder,  # The next holder may be another node.
         interval=directory_interval(state),
         explained_by=(*_fault_causes(node, share), *storage_of(state, share).problem_causes(share.directory)),
         advice=_("Check the owner, the mode, the mount and the free space of {path}.").format(path=path),
@@ -272,7 +271,7 @@ def _has_foreign_modules(share: SmbShare) -> bool:
     if share.has_user_directories:
         return False
     loads_widelinks = parse_smb_bool(share.parameter_value("wide links"))
-    own_modules = _OWN_MODULES | {FILE_ID_MODULE} if share.is_on_failover_volume else _OWN_MODULES
+    own_modules = _OWN_MODULES | {share.share_volume.file_id_module}
     return loads_widelinks or not (own_modules | preset_modules(share)).issuperset(share.vfs_modules)
 
 

@@ -25,8 +25,9 @@ from nasclustergui.subsystems.share.users.model import NON_SYSTEM_ID_RANGE, is_i
 
 def share_problems(state: ShareState) -> Iterator[Problem]:
     shares = [share for share in state.shares if share.volume and not is_share_disabled(share)]
-    for volume in sorted({share.gluster_volume for share in shares} - {""}):
-        on_volume = [share for share in shares if share.gluster_volume == volume]
+    shares = [share for share in shares if not share.share_volume.has_holder]  # The others' volumes have agents.
+    for volume in sorted({share.volume for share in shares}):
+        on_volume = [share for share in shares if share.volume == volume]
         yield from _availability_problems(state, volume, on_volume)
         yield from _consistency_problems(state, volume, on_volume)
         yield from _previous_versions_problems(state, volume, on_volume)
@@ -86,7 +87,9 @@ def _fault_problems(state: ShareState) -> Iterator[Problem]:
     """Yield the faults that CTDB may not notice, so that it keeps sending clients to the node."""
     shares = [share for share in state.shares if share.is_cluster_wide and not is_share_disabled(share)]
     # Shares of a GlusterFS volume that no node serves are reported once, for the volume.
-    shares = [share for share in shares if not share.gluster_volume or serving_nodes(state, share)]
+    shares = [
+        share for share in shares if not share.volume or share.share_volume.has_holder or serving_nodes(state, share)
+    ]
     for node in state.nodes:
         if node.refuses_logins:  # Reported for the node.
             continue
@@ -117,7 +120,7 @@ def _fault_advice(state: ShareState, share: SmbShare, nodes: Iterable[ShareNode]
         if directory and directory.is_missing:
             return _("Restore the directory {path}, or delete the share.").format(path=share.path)
         is_faulty = directory is not None and (directory.is_hung or directory.error)
-        if is_faulty and not share.is_on_failover_volume and (mount := node.mount_of(share.path)):
+        if is_faulty and not share.share_volume.has_holder and (mount := node.mount_of(share.path)):
             text = _("Check the bricks of volume {volume}. If they respond, mount {path} again on {node}.")
             return text.format(volume=mount.volume, path=mount.path, node=node.name)
     return _("Check Samba, the volume and its mounts.")

@@ -6,10 +6,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from itertools import takewhile
 
-from nasclustergui.core.internal_names import CLUSTER_LOCK, PROBES, SNAPSHOTS
+from nasclustergui.core.share_volume import VolumeFeature, share_volume_at
 from nasclustergui.subsystems.share.access.closing import closed_masks
 from nasclustergui.subsystems.share.changes.parameters import audit_parameters, has_own_audit_parameters, is_audited
-from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.model import (
     PURPOSE_PARAMETER,
     STALE_SIZE_MODULE,
@@ -158,14 +157,12 @@ def has_application_defaults(parameters: Mapping[str, str]) -> bool:
     )
 
 
-def new_parameters(
-    spec: ShareSpec, mount_path: str, settings: Mapping[str, str], *, file_id_module: str = "glusterfs_fuse"
-) -> dict[str, str]:
+def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]) -> dict[str, str]:
     """Return the parameters of a new share. It keeps the restrictions and modules of `settings`, which is [global]."""
+    volume = share_volume_at(spec.volume, mount_path)
     inherited = parse_list(settings.get("vfs objects", ""))
-    modules = [
-        module for module in inherited if not module.startswith(("glusterfs", STALE_SIZE_MODULE, file_id_module))
-    ]
+    replaced = ("glusterfs", STALE_SIZE_MODULE, volume.file_id_module)
+    modules = [module for module in inherited if not module.startswith(replaced)]
     if spec.purpose is SharePurpose.WINDOWS and "acl_xattr" not in modules:
         modules.append("acl_xattr")
     spec = replace(spec, macos=spec.macos or "fruit" in modules)
@@ -174,18 +171,13 @@ def new_parameters(
         "path": path,
         "read only": "yes",
         "guest ok": "no",
-        "vfs objects": " ".join([*modules, file_id_module]),
+        "vfs objects": " ".join([*modules, volume.file_id_module]),
         **DEFAULT_SHARE_PARAMETERS,
         **_purpose_parameters(spec.purpose, path),
     }
-    is_failover = mount_path == failover_mount_point(spec.volume)
     if not spec.directory:
-        # Samba vetoes a name in every folder, so only those are listed that no user would choose.
-        vetoed = (CLUSTER_LOCK, SNAPSHOTS, PROBES) if is_failover else (CLUSTER_LOCK, PROBES)
-        parameters["veto files"] = "/".join((settings.get("veto files", "").rstrip("/"), *vetoed, ""))
-    blank = SmbShare(
-        spec.name, parameters, volume=spec.volume, directory=spec.directory, is_on_failover_volume=is_failover
-    )
+        parameters["veto files"] = "/".join((settings.get("veto files", "").rstrip("/"), *volume.vetoed_names, ""))
+    blank = SmbShare(spec.name, parameters).placed_on(volume, spec.directory)
     parameters = edited_parameters(with_global_command(blank, settings), spec)
     if (spec.common_group and spec.users) or spec.purpose.has_user_directories:
         parameters |= closed_masks(SmbShare(spec.name, parameters))
@@ -211,7 +203,8 @@ def edited_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
     """Return the share's parameters with only those changed whose setting differs from `spec`."""
     current = share_spec(share)
     before = _managed_parameters(share, current)
-    if share.is_on_failover_volume and not share.parameter_value(subvolume_parameters.DFREE_COMMAND):
+    has_subvolumes = share.share_volume.supports(VolumeFeature.SUBVOLUMES)
+    if has_subvolumes and not share.parameter_value(subvolume_parameters.DFREE_COMMAND):
         before[subvolume_parameters.DFREE_COMMAND] = ""  # It is put back if it was removed.
     changes = {name: value for name, value in _managed_parameters(share, spec).items() if value != before[name]}
     if "valid users" in changes and spec.users:
@@ -283,7 +276,7 @@ def _vfs_modules(share: SmbShare, spec: ShareSpec) -> list[str]:
 
 def _fast_writes_value(share: SmbShare, spec: ShareSpec) -> str:
     paths = [path for path in parse_list(share.parameter_value(_FAST_WRITES_PARAMETER)) if path != _FAST_WRITES_MARK]
-    if spec.fast_writes and share.is_on_failover_volume:
+    if spec.fast_writes and share.share_volume.supports(VolumeFeature.FAST_WRITES):
         paths.append(_FAST_WRITES_MARK)
     return _format_list(paths)
 

@@ -12,6 +12,7 @@ from nasclustergui.core.internal_names import PROBES
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, without_repeats
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.machines.programs.downgrade import without_repeated_installations
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystem.quotas import VolumeQuotas
@@ -90,7 +91,7 @@ from nasclustergui.subsystems.share.smb.validation import (
     validate_preset,
     with_account_names,
 )
-from nasclustergui.subsystems.share.storage.interface import ShareStorage, SizeLimitChange, StorageFeature
+from nasclustergui.subsystems.share.storage.interface import ShareStorage, SizeLimitChange
 from nasclustergui.subsystems.share.storage.lookup import storage_named, storage_of
 from nasclustergui.subsystems.share.subvolumes.consequences import (
     kept_snapshot_consequences,
@@ -128,7 +129,7 @@ def plan_create_share(
     if spec.audit:
         _refuse_foreign_audit(node.global_parameters.get("vfs objects", ""))
     mount = storage.prepare_share(spec.directory, node)
-    parameters = new_parameters(spec, mount.path, node.global_parameters, file_id_module=mount.file_id_module)
+    parameters = new_parameters(spec, mount.path, node.global_parameters)
     parameters |= mount.parameters
     located = SmbShare(spec.name, parameters, volume=spec.volume, directory=spec.directory)
     log = prepare_change_log(state, None, located)
@@ -136,7 +137,7 @@ def plan_create_share(
     if posix_locking_change(state, located, state.nfs.exports):
         parameters[POSIX_LOCKING] = "no"
     _refuse_existing(state, spec.name, parameters)
-    created = replace(located, parameters=parameters, is_on_failover_volume=storage.is_failover)
+    created = replace(located, parameters=parameters).placed_on(storage.share_volume, spec.directory)
     require_modules(state, created.vfs_modules)
     require_prerequisites(state, created)
     check_share_risks(state, None, created, accepted)
@@ -149,7 +150,7 @@ def plan_create_share(
         share_acl=DEFAULT_SHARE_ACL,
     )
     consequences = [
-        *setting_consequences(blank, spec, node),
+        *setting_consequences(blank, spec, node, storage.share_volume),
         *log.consequences,
         *bin_layout_consequences(None, created),
         *directory_consequences(state, spec),
@@ -249,7 +250,7 @@ def plan_edit_share(
     require_prerequisites(state, edited)
     check_share_risks(state, share, edited, accepted)
     consequences = [
-        *setting_consequences(current, spec, node),
+        *setting_consequences(current, spec, node, share.share_volume),
         *log.consequences,
         *bin_layout_consequences(share, edited),
         *subvolume_consequences(state, share, edited),
@@ -277,7 +278,7 @@ def plan_edit_share(
     macos = _macos_steps(state, node) if "fruit" in added_modules else ()
     previous_versions = storage.previous_versions_steps(share, node) if "shadow_copy2" in added_modules else ()
     # On a failover volume, a size limit can be set only once the home folders have ceased to be subvolumes.
-    is_limit_last = storage.is_failover and homes.application and not spec.user_limit
+    is_limit_last = share.share_volume.supports(VolumeFeature.SUBVOLUMES) and homes.application and not spec.user_limit
     steps = (
         *without_repeats((*(() if is_limit_last else limit.steps), *homes.preparation, *macos, *previous_versions)),
         *_recycle_steps(state, edited, guard, sets_age=sets_age),
@@ -428,7 +429,7 @@ def _essential(parameters: Mapping[str, str]) -> dict[str, str]:
 
 def require_features(storage: ShareStorage, spec: ShareSpec, current: ShareSpec | None = None) -> None:
     """Refuse to turn on a setting that the volume does not offer."""
-    if spec.fast_writes and (reason := storage.missing_feature_reason(StorageFeature.FAST_WRITES)):
+    if spec.fast_writes and (reason := storage.share_volume.missing_feature_reason(VolumeFeature.FAST_WRITES)):
         raise InvalidInput(reason)
     has_common_bins = spec.recycle_bin and spec.purpose is not SharePurpose.HOMES
     reason = storage.recycle_bin_obstacle(spec.directory.strip("/"))

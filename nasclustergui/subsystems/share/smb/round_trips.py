@@ -34,7 +34,7 @@ def can_prepare(state: ShareState, volume: str) -> bool:
     """Return whether the volume is suitable for round trips, and root can create their directory in it."""
     known = state.volumes.get(volume)
     if known is None:
-        return volume in state.failover_volumes
+        return state.is_started(state.share_volume(volume))
     return not known.write_restrictions and state.allows_round_trips(volume)
 
 

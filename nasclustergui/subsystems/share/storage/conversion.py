@@ -4,6 +4,7 @@ import posixpath
 from dataclasses import replace
 
 from nasclustergui.core.internal_names import SNAPSHOTS
+from nasclustergui.core.share_volume import FailoverShareVolume, ShareVolume
 from nasclustergui.subsystems.share.model import STALE_SIZE_MODULE, SmbShare
 from nasclustergui.subsystems.share.move.model import with_record
 from nasclustergui.subsystems.share.smb.bin_parameters import (
@@ -12,20 +13,17 @@ from nasclustergui.subsystems.share.smb.bin_parameters import (
     has_own_connect_command,
 )
 from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
-from nasclustergui.subsystems.share.storage.failover import FILE_ID_MODULE, FILE_ID_PARAMETERS
-from nasclustergui.subsystems.share.storage.gluster import FUSE_MODULE
+from nasclustergui.subsystems.share.storage.failover import FILE_ID_PARAMETERS
 
-_VOLUME_MODULES = ("glusterfs", FILE_ID_MODULE, STALE_SIZE_MODULE)
+_VOLUME_MODULES = ("glusterfs", FailoverShareVolume.file_id_module, STALE_SIZE_MODULE)
 _VOLUME_PARAMETERS = ("glusterfs:", "fileid:", "shadow:")
 
 
-def convert_share(
-    share: SmbShare, volume: str, mount_path: str, *, is_failover: bool, directory: str | None = None
-) -> SmbShare:
+def convert_share(share: SmbShare, volume: ShareVolume, mount_path: str, *, directory: str | None = None) -> SmbShare:
     """Return the share as it must be on another volume. Parameters that do not depend on the volume are kept.
 
     Args:
-        share: Its `volume`, `directory` and `is_on_failover_volume` must say where it has been.
+        share: Its `share_volume` and `directory` must say where it has been.
         mount_path: Where the nodes mount the new volume.
         directory: Its directory in the new volume, if that differs.
     """
@@ -39,23 +37,21 @@ def convert_share(
     parameters = {name: value for name, value in plain.items() if not name.lower().startswith(_VOLUME_PARAMETERS)}
     variable_part = share.parameter_value("path").removeprefix(share.path)
     parameters["path"] = posixpath.join(mount_path, directory).rstrip("/") + variable_part
-    parameters["vfs objects"] = _converted_modules(replace(share, parameters=plain), is_failover=is_failover)
-    if is_failover:
+    parameters["vfs objects"] = _converted_modules(replace(share, parameters=plain), volume)
+    if isinstance(volume, FailoverShareVolume):
         parameters |= FILE_ID_PARAMETERS
         vetoed = parameters.get("veto files", "").rstrip("/")
         if not directory and f"/{SNAPSHOTS}/" not in f"{vetoed}/":  # It has the snapshots of all shares.
             parameters["veto files"] = f"/{SNAPSHOTS}{vetoed}/"
-    moved = replace(
-        share, parameters=parameters, nodes=(), volume=volume, directory=directory, is_on_failover_volume=is_failover
-    )
+    moved = replace(share, parameters=parameters, nodes=()).placed_on(volume, directory)
     if ROOT_PREEXEC in parameters and has_own_connect_command(share):
         command = connect_command(moved)
         moved = replace(moved, parameters=parameters | {ROOT_PREEXEC: command})
-    converted = edited_parameters(moved, replace(spec, volume=volume, directory=directory))
-    converted["vfs objects"] = _converted_modules(share, is_failover=is_failover)  # In their earlier order
+    converted = edited_parameters(moved, replace(spec, volume=volume.name, directory=directory))
+    converted["vfs objects"] = _converted_modules(share, volume)  # In their earlier order
     return replace(moved, parameters=converted, nodes=share.nodes)
 
 
-def _converted_modules(share: SmbShare, *, is_failover: bool) -> str:
+def _converted_modules(share: SmbShare, volume: ShareVolume) -> str:
     kept = (module for module in share.vfs_modules if not module.startswith(_VOLUME_MODULES))
-    return " ".join([*kept, FILE_ID_MODULE if is_failover else FUSE_MODULE])
+    return " ".join([*kept, volume.file_id_module])

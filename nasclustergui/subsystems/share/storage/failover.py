@@ -2,18 +2,16 @@
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
-from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.domain.settings import volume_dns_name
-from nasclustergui.subsystems.share.failover.model import failover_mount_point
+from nasclustergui.subsystems.share.failover.model import failover_volume_id
 from nasclustergui.subsystems.share.guards import require_holder
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, SmbShare
-from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, SizeLimitChange, StorageFeature
+from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, SizeLimitChange
 
-FILE_ID_MODULE = "fileid"
 # btrfs assigns new device numbers at each mount, so a file's ID could equal that of a file on another node. Despite its
 # name, this adds the node to the ID and disables no lock: all clients of the volume are on one node.
 FILE_ID_PARAMETERS = {"fileid:algorithm": "next_module", "fileid:nolock_all_inodes": "yes"}
@@ -22,13 +20,6 @@ _CREATE_SUBVOLUME = 'mountpoint "$1" >&2 && umask 022 && { [ -e "$2" ] || btrfs 
 
 
 class FailoverStorage(ShareStorage):
-    is_failover = True
-
-    def missing_feature_reason(self, feature: StorageFeature) -> str:
-        if feature is StorageFeature.TUNING:
-            return _("Tuning sets GlusterFS options, which a failover volume does not have.")
-        return ""
-
     def client_addresses(self) -> list[str]:
         return [self.state.require_failover_volume(self.volume).address]
 
@@ -38,17 +29,23 @@ class FailoverStorage(ShareStorage):
     def working_nodes(self) -> tuple[ShareNode]:
         return (require_holder(self.state, self.volume),)
 
+    def changing_node(self) -> ShareNode:
+        return require_holder(self.state, self.volume)
+
     def recycle_bin_obstacle(self, share_directory: str) -> str:
         """Samba deletes a file for good if it cannot rename it, and btrfs renames none into another subvolume."""
         if share_directory:
             return ""
         return _("A share of a whole failover volume cannot have a recycle bin. Other shares' files cannot reach it.")
 
-    def object_path(self) -> str:
-        return failover_volume_path(self.volume)
+    def maintaining_node(self) -> str:
+        return self.changing_node().name
+
+    def usage_id(self, cluster: str) -> str:
+        return failover_volume_id(self.volume, cluster)
 
     def problem_causes(self, directory: str = "") -> tuple[str, ...]:
-        return (f"{self.object_path()}/unavailable", f"{self.object_path()}/space")
+        return (f"{self.share_volume.object_path}/unavailable", f"{self.share_volume.object_path}/space")
 
     def prepare_share(self, directory: str, admin_node: ShareNode) -> ShareMount:
         """A top-level directory becomes a subvolume, so that it can have snapshots and a limit of its own."""
@@ -56,11 +53,10 @@ class FailoverStorage(ShareStorage):
 
         volume = self.state.require_failover_volume(self.volume)
         (holder,) = self.working_nodes()
-        path = failover_mount_point(volume.name)
+        path = self.share_volume.mount_point
         return ShareMount(
             holder,
             path,
-            FILE_ID_MODULE,
             FILE_ID_PARAMETERS,
             steps=(_subvolume_step(holder.name, path, directory.partition("/")[0]),) if directory else (),
             consequences=(address_consequence(volume.address),),

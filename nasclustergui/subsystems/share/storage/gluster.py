@@ -6,7 +6,6 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.objects import volume_path
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.scripts import shell
@@ -17,7 +16,7 @@ from nasclustergui.subsystems.share.guards import require_admin_node, require_al
 from nasclustergui.subsystems.share.model import ShareNode, SmbShare
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.probes import volume_causes
-from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, SizeLimitChange, StorageFeature
+from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, SizeLimitChange
 from nasclustergui.subsystems.share.storage.version_parameters import has_unchecked_versions
 from nasclustergui.subsystems.share.volume_options import (
     hide_snapshots_step,
@@ -25,7 +24,6 @@ from nasclustergui.subsystems.share.volume_options import (
     volume_options_step,
 )
 
-FUSE_MODULE = "glusterfs_fuse"
 _QUOTA_TIMEOUT = 150.0
 _HAS_NO_QUOTA = """quotas=$(gluster --mode=script --xml volume quota "$1" list) || exit
 ! printf %s "$quotas" | grep -qF "<path>$2</path>"
@@ -33,23 +31,17 @@ _HAS_NO_QUOTA = """quotas=$(gluster --mode=script --xml volume quota "$1" list) 
 
 
 class GlusterStorage(ShareStorage):
-    def missing_feature_reason(self, feature: StorageFeature) -> str:
-        if feature is StorageFeature.FAST_WRITES:
-            return _("Only a share on a failover volume can have fast writes.")
-        if feature is StorageFeature.SHARE_SNAPSHOTS:
-            return _(
-                "GlusterFS takes snapshots of whole volumes. Use the volume's “Snapshots” tab, or “gluster snapshot”."
-            )
-        return ""
-
-    def lost_updates_reason(self) -> str:
-        return _("On GlusterFS, NFS clients can miss and overwrite each other's changes without an error.")
-
     def client_addresses(self) -> list[str]:
         return self.state.general_addresses
 
-    def object_path(self) -> str:
-        return volume_path(self.volume)
+    def maintaining_node(self) -> str:
+        admin_node = require_admin_node(self.state)
+        leader = self.state.node(admin_node.ctdb_leader)
+        return leader.name if leader and not leader.error else admin_node.name
+
+    def usage_id(self, cluster: str) -> str:
+        volume = self.state.volumes.get(self.volume)
+        return volume.uuid if volume else ""
 
     def problem_causes(self, directory: str = "") -> tuple[str, ...]:
         return volume_causes(self.volume, directory)
@@ -58,8 +50,7 @@ class GlusterStorage(ShareStorage):
         """A mount is reused only if CTDB or a share already depends on it. Any other one may not survive a reboot."""
         state = self.state
         name = self.volume
-        volume = state.volumes.get(name)
-        if volume is None or not volume.is_started:
+        if not state.is_started(self.share_volume):
             raise InvalidInput(_("There is no started volume named “{volume}”.").format(volume=name), field="volume")
         assert state.ctdb is not None
         locks = clustered_lock_steps(state, admin_node.name)
@@ -68,14 +59,11 @@ class GlusterStorage(ShareStorage):
         for mount in filter(None, map(admin_node.mount_of, used_paths)):
             is_everywhere = all(mount in other.mounts for other in readable)
             if mount.volume == name and mount.is_mounted and not mount.directory and is_everywhere:
-                return ShareMount(
-                    admin_node, mount.path, FUSE_MODULE, steps=locks.steps, consequences=locks.consequences
-                )
+                return ShareMount(admin_node, mount.path, steps=locks.steps, consequences=locks.consequences)
         members = [member.name for member in require_all_members(state)]
         return ShareMount(
             admin_node,
             mount_point(name),
-            FUSE_MODULE,
             steps=(volume_options_step(name, admin_node.name), *mount_steps(name, members), *locks.steps),
             consequences=(volume_options_consequence(name), *locks.consequences),
         )
@@ -113,9 +101,7 @@ class GlusterStorage(ShareStorage):
 
     def has_open_snapshots(self) -> bool:
         """A `.snaps` that the administrator has turned on is left alone."""
-        is_used = any(
-            share.gluster_volume == self.volume for share in filter(has_unchecked_versions, self.state.shares)
-        )
+        is_used = any(map(has_unchecked_versions, self.state.shares_on(self.share_volume)))
         return (is_used and self.state.volumes[self.volume].serves_snapshots) or bool(self._nodes_with_snapshot_mount())
 
     def close_snapshots_steps(self, title: str) -> list[Step]:

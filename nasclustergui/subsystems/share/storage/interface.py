@@ -3,20 +3,13 @@
 from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from enum import Enum, auto
 from typing import NamedTuple
 
 from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.share_volume import ShareVolume
 from nasclustergui.subsystem.quotas import VolumeQuotas
+from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
-
-
-class StorageFeature(Enum):
-    """What not every kind of volume offers."""
-
-    FAST_WRITES = auto()
-    SHARE_SNAPSHOTS = auto()
-    TUNING = auto()
 
 
 @dataclass(frozen=True)
@@ -25,13 +18,11 @@ class ShareMount:
 
     Attributes:
         node: A node on which the volume's files can be reached.
-        file_id_module: The VFS module, last in the stack, that keeps the IDs of different files apart across nodes.
         parameters: Further parameters that the share needs.
     """
 
     node: ShareNode
     path: str
-    file_id_module: str
     parameters: Mapping[str, str] = field(default_factory=dict)
     steps: tuple[Step, ...] = ()
     consequences: tuple[Consequence, ...] = ()
@@ -46,15 +37,10 @@ class SizeLimitChange(NamedTuple):
 class ShareStorage(ABC):
     """One volume in one state. Methods that plan raise InvalidInput."""
 
-    is_failover = False
-
-    def __init__(self, state: ShareState, volume: str) -> None:
+    def __init__(self, state: ShareState, share_volume: ShareVolume) -> None:
         self.state = state
-        self.volume = volume
-
-    @abstractmethod
-    def missing_feature_reason(self, feature: StorageFeature) -> str:
-        """Return why the volume does not offer the feature, or ""."""
+        self.share_volume = share_volume
+        self.volume = share_volume.name
 
     @abstractmethod
     def client_addresses(self) -> list[str]:
@@ -68,17 +54,21 @@ class ShareStorage(ABC):
         """Return the nodes that may work on the volume's files, if they have it mounted."""
         return self.state.nodes
 
-    def lost_updates_reason(self) -> str:
-        """Return why several NFS clients cannot safely write to the same files, or ""."""
-        return ""
+    def changing_node(self) -> ShareNode:
+        """Return the node on which a plan changes the volume's directories."""
+        return require_admin_node(self.state)
+
+    @abstractmethod
+    def maintaining_node(self) -> str:
+        """Return the node whose timers look after the volume's files, so that a plan and they take turns."""
+
+    @abstractmethod
+    def usage_id(self, cluster: str) -> str:
+        """Return the ID under which the volume's usage scans are kept, or "" if it is unknown."""
 
     def recycle_bin_obstacle(self, share_directory: str) -> str:
         """Return why deleted files would not reach a bin at the top of this directory, or ""."""
         return ""
-
-    @abstractmethod
-    def object_path(self) -> str:
-        """Return the path by which probes and detail pages refer to it."""
 
     @abstractmethod
     def problem_causes(self, directory: str = "") -> tuple[str, ...]:
@@ -92,7 +82,7 @@ class ShareStorage(ABC):
     def size_limit_change(self, directory: str, size: int, quotas: VolumeQuotas | None = None) -> SizeLimitChange:
         """Plan to limit a directory to `size` bytes, or with 0 to lift its limit. Earlier steps may create it.
 
-        Only a GlusterFS volume needs its `quotas`.
+        `quotas` are needed if the volume supports them.
         """
 
     @abstractmethod

@@ -2,6 +2,7 @@
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.core.share_volume import FailoverShareVolume, GlusterShareVolume, ShareVolume
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.storage.failover import FailoverStorage
@@ -9,18 +10,20 @@ from nasclustergui.subsystems.share.storage.gluster import GlusterStorage
 from nasclustergui.subsystems.share.storage.interface import ShareStorage
 
 
+def storage_for(state: ShareState, volume: ShareVolume) -> ShareStorage:
+    return (FailoverStorage if isinstance(volume, FailoverShareVolume) else GlusterStorage)(state, volume)
+
+
 def storage_of(state: ShareState, share: SmbShare | NfsExport) -> ShareStorage:
-    return (FailoverStorage if share.is_on_failover_volume else GlusterStorage)(state, share.volume)
+    return storage_for(state, share.share_volume)
 
 
 def storage_named(state: ShareState, volume: str) -> ShareStorage:
     """Raises InvalidInput if volumes of both kinds have the name."""
-    if volume not in state.failover_volumes:
-        return GlusterStorage(state, volume)
-    if volume in state.volumes:
+    if volume in state.failover_volumes and volume in state.volumes:
         text = _("A GlusterFS volume and a failover volume are both named {volume}").format(volume=volume)
         raise InvalidInput(f"{text}.", field="volume")
-    return FailoverStorage(state, volume)
+    return storage_for(state, state.share_volume(volume))
 
 
 def shareable_volumes(state: ShareState) -> list[str]:
@@ -30,8 +33,5 @@ def shareable_volumes(state: ShareState) -> list[str]:
 
 
 def volumes_with_open_snapshots(state: ShareState) -> tuple[str, ...]:
-    storages = (
-        *(GlusterStorage(state, volume) for volume in state.volumes),
-        *(FailoverStorage(state, volume) for volume in state.failover_volumes),
-    )
-    return tuple(storage.volume for storage in storages if storage.has_open_snapshots())
+    volumes = (*map(GlusterShareVolume, state.volumes), *map(FailoverShareVolume, state.failover_volumes))
+    return tuple(volume.name for volume in volumes if storage_for(state, volume).has_open_snapshots())

@@ -39,7 +39,9 @@ def snapshot_rows(state: ShareState) -> list[SnapshotRow]:
     rows: list[SnapshotRow] = []
     for volume in state.failover_volumes.values():
         for name, subvolume in (volume.subvolumes or {}).items():
-            shares = tuple(share.name for share in state.shares_on(volume) if subvolume_name(share) == name)
+            shares = tuple(
+                share.name for share in state.shares_on(volume.share_volume) if subvolume_name(share) == name
+            )
             rows += (SnapshotRow(volume.name, name, shares, snapshot) for snapshot in reversed(subvolume.snapshots))
     return rows
 

@@ -16,7 +16,7 @@ def leftover_limit(state: ShareState, share: SmbShare) -> int:
     subvolume = share_subvolume(state, share)
     if subvolume is None or subvolume.name != share.directory:
         return 0
-    shares = (share, *state.shares_on(state.require_failover_volume(share.volume)))
+    shares = (share, *state.shares_on(share.share_volume))
     return 0 if any(size_limit(other) for other in shares if other.directory == share.directory) else subvolume.limit
 
 

@@ -28,7 +28,7 @@ def subvolume_problems(state: ShareState) -> Iterator[Problem]:
             silenced_with_nodes=(node,),
         )
     for volume in state.failover_volumes.values():
-        shares = state.shares_on(volume)
+        shares = state.shares_on(volume.share_volume)
         if volume.subvolumes is not None:
             for share in shares:
                 yield from _snapshot_problems(state, volume, share)
@@ -48,11 +48,13 @@ def subvolume_problems(state: ShareState) -> Iterator[Problem]:
 def nodes_without_maintenance(state: ShareState) -> list[str]:
     """Return the nodes that are known to lack the running program, although a share needs it."""
     volumes = (
-        volume for volume in state.failover_volumes.values() if any(map(needs_maintenance, state.shares_on(volume)))
+        volume
+        for volume in state.failover_volumes.values()
+        if any(map(needs_maintenance, state.shares_on(volume.share_volume)))
     )
     lacking = set()
     for volume in volumes:
-        needed = _FIRST_VERSION_FOR_HOMES if any(map(user_limit, state.shares_on(volume))) else 1
+        needed = _FIRST_VERSION_FOR_HOMES if any(map(user_limit, state.shares_on(volume.share_volume))) else 1
         reports = ((node, agent.subvolume_report) for node, agent in volume.agents.items())
         lacking |= {node for node, report in reports if report and not report.error and report.program_version < needed}
     return sorted(lacking)

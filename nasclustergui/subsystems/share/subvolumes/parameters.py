@@ -18,7 +18,7 @@ def subvolume_name(share: SmbShare) -> str:
 
 
 def share_subvolume(state: ShareState, share: SmbShare) -> Subvolume | None:
-    volume = state.failover_volumes.get(share.volume) if share.is_on_failover_volume else None
+    volume = state.held_volume(share.share_volume)
     return volume.subvolume_of(share.directory) if volume else None
 
 

@@ -10,14 +10,13 @@ from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.snapshot_schedules import SCHEDULED_PREFIX, SchedulePeriod, SnapshotSchedule, describe_schedule
 from nasclustergui.subsystems.share.failover.model import FailoverVolume, Subvolume, failover_mount_point
 from nasclustergui.subsystems.share.guards import require_admin_node, require_mounted_volume
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.plans import require_registry_share
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
-from nasclustergui.subsystems.share.storage.interface import StorageFeature
-from nasclustergui.subsystems.share.storage.lookup import storage_of
 from nasclustergui.subsystems.share.subvolumes.consequences import whole_volume_consequences
 from nasclustergui.subsystems.share.subvolumes.parameters import (
     SCHEDULES,
@@ -35,7 +34,7 @@ _LABEL = re.compile(r"[A-Za-z0-9][A-Za-z0-9-]{0,63}")
 def no_snapshots_reason(state: ShareState, share: SmbShare) -> str:
     """Return why the share cannot have snapshots of its own, or ""."""
     if share.volume:
-        return storage_of(state, share).missing_feature_reason(StorageFeature.SHARE_SNAPSHOTS)
+        return share.share_volume.missing_feature_reason(VolumeFeature.SUBVOLUMES)
     return _("Only shares on failover volumes have snapshots of their own.")
 
 
@@ -142,7 +141,7 @@ def plan_schedule_snapshots(state: ShareState, name: str, schedule: SnapshotSche
     volume, subvolume = require_subvolume(state, share.name)
     schedule = replace(schedule, volume=volume.name)
     schedule.validate()
-    for other in state.shares_on(volume):
+    for other in state.shares_on(volume.share_volume):
         if (
             other.name != share.name
             and subvolume_name(other) == subvolume.name

@@ -63,7 +63,7 @@ def missing_installation_steps(state: ShareState, volume: FailoverVolume) -> tup
 def preparation_steps(state: ShareState, volume: FailoverVolume) -> tuple[Step, ...]:
     """Return what must precede the first snapshot or limit. A share of the whole volume must not show `.snaps`."""
     steps = list(missing_installation_steps(state, volume))
-    for share in state.shares_on(volume):
+    for share in state.shares_on(volume.share_volume):
         vetoed = share.parameter_value("veto files")
         if share.in_registry and not share.directory and SNAPSHOTS not in vetoed.split("/"):
             value = f"/{SNAPSHOTS}/{vetoed.lstrip('/')}"

@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystem.volume_options import VolumeOptions
 from nasclustergui.subsystems.share.benchmark.model import BenchmarkPhase, ShareBenchmarkSettings
 from nasclustergui.subsystems.share.benchmark.plans import plan_benchmark_share
@@ -18,7 +19,6 @@ from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.smb.plans import require_registry_share
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
 from nasclustergui.subsystems.share.smb.unsafe_parameters import ParameterCorrection, parameter_corrections
-from nasclustergui.subsystems.share.storage.interface import StorageFeature
 from nasclustergui.subsystems.share.storage.lookup import storage_named
 from nasclustergui.subsystems.share.tuning import profiles
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
@@ -37,7 +37,7 @@ class TuningSpec:
 def tunable_volume(state: ShareState, name: str) -> str:
     """Return the volume of a share or export. Raises InvalidInput if it has no options, or NotFound."""
     volume = share_volume(state, name)
-    if reason := storage_named(state, volume).missing_feature_reason(StorageFeature.TUNING):
+    if reason := storage_named(state, volume).share_volume.missing_feature_reason(VolumeFeature.TUNING):
         raise InvalidInput(reason, hint=_("“share benchmark” measures it."))
     return volume
 

@@ -11,7 +11,7 @@ from nasclustergui.subsystems.share.home_folders.usage import UserHome, home_fol
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.smb.parameters import user_limit
-from nasclustergui.subsystems.share.usage.read import failover_volume_id
+from nasclustergui.subsystems.share.storage.lookup import storage_for
 from nasclustergui.subsystems.share.users.shares import ShareAccess
 
 
@@ -51,9 +51,7 @@ def read_owned_files(manager: ShareManager, state: ShareState, name: str, job: J
 
 def _owned_files(manager: ShareManager, state: ShareState, volume: str, name: str, job: Job) -> list[OwnedFiles]:
     """Use the scan of the whole volume or, without one, those of its shares."""
-    volume_id = failover_volume_id(volume, manager.cluster.profile.name)
-    if volume not in state.failover_volumes:
-        volume_id = state.volumes[volume].uuid if volume in state.volumes else ""
+    volume_id = storage_for(state, state.share_volume(volume)).usage_id(manager.cluster.profile.name)
     of_shares = sorted({normalize_directory(share.directory) for share in state.shares if share.volume == volume})
     found: list[OwnedFiles] = []
     for directory in dict.fromkeys(("/", *of_shares)):

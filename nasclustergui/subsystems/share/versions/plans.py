@@ -17,5 +17,5 @@ def plan_close_snapshots(state: ShareState, volume: str, cluster: str) -> Plan:
         cluster=cluster,
         steps=tuple(storage.close_snapshots_steps(title)),
         consequences=(Consequence(Severity.INFO, effect, _("You can still restore files from every snapshot.")),),
-        locked_resources=("share/smb", storage.object_path()),
+        locked_resources=("share/smb", storage.share_volume.object_path),
     )

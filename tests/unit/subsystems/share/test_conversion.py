@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from nasclustergui.core.share_volume import FailoverShareVolume, GlusterShareVolume
 from nasclustergui.subsystems.share.model import SmbShare
 from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import new_parameters, share_spec
@@ -21,14 +22,14 @@ def on_gluster(spec: ShareSpec) -> SmbShare:
 
 @pytest.mark.parametrize("spec", [SPEC, HOMES])
 def test_a_converted_share_equals_a_new_one(spec: ShareSpec) -> None:
-    moved = convert_share(on_gluster(spec), "fast", "/srv/failover/fast", is_failover=True)
-    new = new_parameters(replace(spec, volume="fast"), "/srv/failover/fast", {}, file_id_module="fileid")
+    moved = convert_share(on_gluster(spec), FailoverShareVolume("fast"), "/srv/failover/fast")
+    new = new_parameters(replace(spec, volume="fast"), "/srv/failover/fast", {})
     assert moved.parameters == new | FILE_ID_PARAMETERS | {"hide dot files": "no"}
 
 
 @pytest.mark.parametrize("spec", [SPEC, HOMES, replace(SPEC, previous_versions=True, size_limit=2**30)])
 def test_converting_back_restores_the_share(spec: ShareSpec) -> None:
     share = on_gluster(spec)
-    moved = convert_share(share, "fast", "/srv/failover/fast", is_failover=True, directory="other")
+    moved = convert_share(share, FailoverShareVolume("fast"), "/srv/failover/fast", directory="other")
     assert share_spec(moved) == replace(share_spec(share), volume="fast", directory="other")
-    assert convert_share(moved, "files", "/srv/gluster/files", is_failover=False, directory="team") == share
+    assert convert_share(moved, GlusterShareVolume("files"), "/srv/gluster/files", directory="team") == share

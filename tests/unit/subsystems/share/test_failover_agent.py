@@ -8,6 +8,7 @@ import pytest
 
 from nasclustergui.core.failover_volumes import FAILOVER_CEPH_USER, FAILOVER_POOL
 from nasclustergui.core.resources import bundled_path
+from nasclustergui.core.share_volume import FAILOVER_ROOT
 from nasclustergui.subsystems.share.failover import model
 
 pytest.importorskip("fcntl")
@@ -61,7 +62,7 @@ class StandInPool:
 
 def test_application_and_agent_agree_on_their_names() -> None:
     assert (volume.POOL, volume.CEPH_USER) == (FAILOVER_POOL, FAILOVER_CEPH_USER)
-    assert (volume.MOUNT_ROOT.as_posix(), volume.DEFINITIONS.as_posix()) == (model.MOUNT_ROOT, model.DEFINITIONS)
+    assert (volume.MOUNT_ROOT.as_posix(), volume.DEFINITIONS.as_posix()) == (FAILOVER_ROOT, model.DEFINITIONS)
     assert {phase.value for phase in status.Phase} == set(model.AgentPhase) - {model.AgentPhase.SILENT}
 
 

@@ -52,7 +52,7 @@ def test_export_gets_a_port_and_is_hidden_from_the_nodes_own_servers() -> None:
 
 def test_export_that_is_created_again_on_glusterfs_loses_its_port() -> None:
     plan = plan_create_export(PREPARED, replace(EXPORT, volume="files"), "lab", accepted=tuple(NfsRisk))
-    assert not written_config(plan).require_export("projects").is_on_failover_volume
+    assert not written_config(plan).require_export("projects").share_volume.has_holder
 
 
 @pytest.mark.parametrize(("field", "value"), [("versions", (3, 4)), ("directory", ""), ("directory", ".ctdb/nfs")])

@@ -9,6 +9,7 @@ from nasclustergui.cluster.file_server.protection.sources import require_share_s
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.plan import Plan, Risk
+from nasclustergui.core.share_volume import GlusterShareVolume
 from nasclustergui.session.desired.needs import uncovered_needs
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.monitoring.scraping.probes import monitored_probes
@@ -306,13 +307,13 @@ def test_fast_writes_say_what_a_crash_loses_and_can_be_turned_off() -> None:
     fast = replace(PROJECTS, parameters=edited_parameters(PROJECTS, replace(spec, fast_writes=True)))
     assert (spec.fast_writes, share_spec(fast).fast_writes) == (False, True)
     assert edited_parameters(fast, spec) == PROJECTS.parameters
-    moved = convert_share(fast, "files", "/srv/gluster/files", is_failover=False)
+    moved = convert_share(fast, GlusterShareVolume("files"), "/srv/gluster/files")
     assert not share_spec(moved).fast_writes
 
 
 def test_repeated_creation_accepts_the_limited_share_of_an_earlier_release() -> None:
     spec = ShareSpec("projects", "fast", "projects", recycle_bin=True, size_limit=GIB)
-    parameters = new_parameters(spec, "/srv/failover/fast", {}, file_id_module="fileid") | FILE_ID_PARAMETERS
+    parameters = new_parameters(spec, "/srv/failover/fast", {}) | FILE_ID_PARAMETERS
     parameters |= {"recycle:keeptree": "no", "root preexec": f"/usr/bin/python3 -ISB {BIN_PREPARER} '%P' '%U' '%u'"}
     with pytest.raises(AlreadyInEffect):
         plan_create_share(replace(HEALTHY, shares=(replace(PROJECTS, parameters=parameters),)), spec, "office")

@@ -9,6 +9,7 @@ from nasclustergui.cluster.full_shares import without_home_quotas
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.share_volume import FailoverShareVolume, GlusterShareVolume
 from nasclustergui.subsystems.share.failover.model import SubvolumeReport
 from nasclustergui.subsystems.share.file_import.validation import find_destination
 from nasclustergui.subsystems.share.health import problems
@@ -96,11 +97,11 @@ def test_limit_gives_the_same_share_whenever_it_is_changed(recycle_bin: bool) ->
 
 
 def test_limit_moves_to_the_other_kind_of_volume_and_back() -> None:
-    moved = convert_share(HOME, "fast", failover_states.PATH, is_failover=True)
+    moved = convert_share(HOME, FailoverShareVolume("fast"), failover_states.PATH)
     assert share_spec(moved).user_limit == LIMIT
     assert "dfree command" in moved.parameters
     assert "connect" in moved.parameters["root preexec"]
-    assert convert_share(moved, "files", "/srv/gluster/files", is_failover=False).parameters == HOME.parameters
+    assert convert_share(moved, GlusterShareVolume("files"), "/srv/gluster/files").parameters == HOME.parameters
 
 
 @pytest.mark.parametrize(

@@ -14,6 +14,7 @@ from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step, without_repeats
 from nasclustergui.core.resources import load_compact_script
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.backup.commands import RUNNER
 from nasclustergui.subsystems.gluster.model import is_quota_enabled
@@ -197,7 +198,9 @@ def _remaining_work(facts: RecoveryFacts, restored: SavedServer) -> Iterator[Con
     if limited := [share.name for share in restored.shares if user_limit(share)]:
         title = _("The home folders in these shares get their limits within minutes: {names}")
         yield Consequence(Severity.INFO, title.format(names=", ".join(limited)))
-    if facts.schedules is None and not all(share.is_on_failover_volume for share in restored.shares):
+    if facts.schedules is None and not all(
+        share.share_volume.supports(VolumeFeature.SUBVOLUMES) for share in restored.shares
+    ):
         title = _("This backup lacks the snapshot schedules of GlusterFS volumes")
         yield Consequence(Severity.WARN, title, _("Schedule the snapshots again."))
     title = _("Volume options and backup jobs are not restored")

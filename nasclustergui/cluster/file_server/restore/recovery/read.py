@@ -101,8 +101,7 @@ class RecoveryReader:
 
 def _require_volumes(state: ShareState, points: Sequence[RestorePoint]) -> None:
     for point in points:
-        volume = state.volumes.get(point.volume)
-        if point.volume not in state.failover_volumes and not (volume and volume.is_started):
+        if not state.is_started(state.share_volume(point.volume)):
             text = _("There is no started volume named “{volume}”.").format(volume=point.volume)
             hint = _("Create the backup's volumes with their former names: {names}.")
             raise InvalidInput(text, hint=hint.format(names=", ".join(other.volume for other in points)))
