@@ -17,14 +17,13 @@ if TYPE_CHECKING:
 
 
 class Group(StrEnum):
-    """The built-in groups of the sidebar."""
+    """The groups of the sidebar."""
 
     CLUSTER = "cluster"
     STORAGE = "storage"
     CLIENT_ACCESS = "client-access"
     CONTAINERS = "containers"
     CONFIGURATION = "configuration"
-    OTHER = "other"
     MONITORING = "monitoring"
 
 
@@ -39,7 +38,7 @@ class RegistryEntry(NamedTuple):
         cli_help: Help text for its command group, or "" if it has no commands.
         has_page: Whether it has a page.
         profile: Whether it adds fields to the cluster profile's form, as the class `PART` in its `profile_form.py`.
-        group: A `Group`, or the heading of a sidebar group of its own.
+        group: The sidebar group of its page.
         parent_page_id: The ID of the page that shows this page as a tab. It then has no sidebar entry.
         keywords: English words that find the page in the search, separated by spaces.
     """
@@ -51,7 +50,7 @@ class RegistryEntry(NamedTuple):
     cli_help: str = ""
     has_page: bool = True
     profile: bool = False
-    group: str = Group.OTHER
+    group: Group = Group.CLUSTER
     parent_page_id: str = ""
     keywords: str = ""
 
@@ -61,8 +60,6 @@ class RegistryEntry(NamedTuple):
         return self.package.rpartition(".")[2]
 
 
-SEPARATOR = RegistryEntry("")  # Has no effect. Kept for third-party subsystems that add it to `MORE`.
-MORE: list[RegistryEntry] = []  # Third-party subsystems. Add them before the window opens.
 _LEADING_PAGES = ("overview", "share", "people", "protection", "nodes")  # The top of the sidebar, in order
 
 
@@ -266,39 +263,31 @@ def registry_entries() -> tuple[RegistryEntry, ...]:
             cli_help=_("back up volumes and shares with restic: jobs, runs, restore drills …"),
             has_page=False,
         ),
-        *MORE,
     )
 
 
 def sidebar_groups() -> list[tuple[str, list[RegistryEntry]]]:
     """Return the sidebar's groups in order, each with its heading and its pages. The first group has no heading."""
-    pages = [entry for entry in registry_entries() if entry.id and entry.has_page and not entry.parent_page_id]
+    pages = [entry for entry in registry_entries() if entry.has_page and not entry.parent_page_id]
     positions = {page_id: position for position, page_id in enumerate(_LEADING_PAGES)}
     pages.sort(key=lambda entry: positions.get(entry.id, len(positions)))
-    headings: dict[str, str] = {
+    headings = {
         Group.CLUSTER: "",
         Group.STORAGE: _("Storage"),
         Group.CLIENT_ACCESS: _("Client access"),
         Group.CONTAINERS: _("Containers"),
         Group.CONFIGURATION: _("Configuration"),
-        **{entry.group: entry.group for entry in pages if entry.group not in tuple(Group)},
-        Group.OTHER: _("Other services"),
         Group.MONITORING: _("Monitoring"),
     }
-    groups = ((heading, [entry for entry in pages if entry.group == group]) for group, heading in headings.items())
-    return [(heading, members) for heading, members in groups if members]
+    return [(heading, [entry for entry in pages if entry.group is group]) for group, heading in headings.items()]
 
 
 def subsystem_entries() -> tuple[tuple[RegistryEntry, Subsystem[Any, Any]], ...]:
     return tuple((entry, _load_subsystem(entry.package)) for entry in registry_entries() if entry.package)
 
 
-def subsystems() -> tuple[Subsystem[Any, Any], ...]:
-    return _cached_subsystems(*MORE)
-
-
 @cache
-def _cached_subsystems(*_more: RegistryEntry) -> tuple[Subsystem[Any, Any], ...]:
+def subsystems() -> tuple[Subsystem[Any, Any], ...]:
     """Cached because it is called many times a second, and `registry_entries` translates all titles on each call."""
     return tuple(subsystem for _entry, subsystem in subsystem_entries())
 

@@ -173,8 +173,7 @@ def _show_text(state: ClusterState) -> None:
     health = object_health(state, current_problems)
     print_table(_node_table(state, health))
     for subsystem in configured_subsystems(state.profile):
-        shown = subsystem.with_probe_results(state.fresh_state_of(subsystem), state.probes)
-        subsystem.print_status_tables(shown, state.read_errors.get(subsystem.id), health)
+        subsystem.print_status_tables(state.fresh_state_of(subsystem), state.read_errors.get(subsystem.id), health)
 
 
 def _node_table(state: ClusterState, health: ObjectHealth) -> list[tuple[str, ...]]:

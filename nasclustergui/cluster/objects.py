@@ -60,5 +60,5 @@ def _json_state(state: ClusterState, node: NodeState, display_state: str) -> str
 def _subsystem_objects(state: ClusterState) -> Iterator[ClusterObject]:
     for subsystem, subsystem_state in state.subsystem_states:
         is_stale = subsystem.id in state.read_errors
-        for item in subsystem.cluster_objects(subsystem.with_probe_results(subsystem_state, state.probes)):
+        for item in subsystem.cluster_objects(subsystem_state):
             yield item._replace(is_stale=True) if is_stale else item

@@ -1,9 +1,8 @@
 """Build the topology from the nodes and the subsystems' rows, as it is or after a simulated failure."""
 
 import math
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection
 from dataclasses import replace
-from typing import Any
 
 from nasclustergui.cluster.impact.simulation import FailureSimulation
 from nasclustergui.cluster.node_status import NodeStatusLabel, node_status_label
@@ -12,26 +11,13 @@ from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.object_status import ObjectStatuses, member_path
 from nasclustergui.core.objects import node_path
 from nasclustergui.core.topology import (
-    STATES_BY_URGENCY,
-    Edge,
-    EdgeKind,
-    Layer,
     Topology,
     TopologyMember,
     TopologyNode,
     TopologyRow,
 )
 from nasclustergui.machines.model import NodeState
-from nasclustergui.registry import subsystem_entries
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystem import Subsystem
-
-_EDGE_LAYERS = {
-    EdgeKind.BALANCES: Layer.CLIENT_ACCESS,
-    EdgeKind.REPLICATES: Layer.STORAGE,
-    EdgeKind.MISSING: Layer.STORAGE,
-    EdgeKind.QUORUM: Layer.COORDINATION,
-}
 
 
 def build_topology(state: ClusterState, simulation: FailureSimulation | None = None) -> Topology:
@@ -42,14 +28,9 @@ def build_topology(state: ClusterState, simulation: FailureSimulation | None = N
             simulation.failed_nodes, simulation.failed_disks, state.offline_nodes - simulation.failed_nodes
         )
     names = {node.name for node in state.nodes.nodes}
-    edges: list[Edge] = []
     rows: list[TopologyRow] = []
     for subsystem, subsystem_state in state.subsystem_states:
-        own_rows = list(subsystem.topology_rows(subsystem_state, scenario))
-        if not own_rows:
-            own_edges = [edge for edge in subsystem.topology_edges(subsystem_state) if {edge.a, edge.b} <= names]
-            own_rows = list(_rows_from_edges(state, subsystem, own_edges))
-            edges += own_edges
+        own_rows = subsystem.topology_rows(subsystem_state, scenario)
         rows += [row.as_stale() for row in own_rows] if subsystem.id in state.read_errors else own_rows
     if lost := scenario.failed_nodes | state.offline_nodes:
         rows = [
@@ -64,7 +45,7 @@ def build_topology(state: ClusterState, simulation: FailureSimulation | None = N
         TopologyNode(host, host, state="unknown", status_text=_("Not monitored"), in_profile=False)
         for host in sorted(outside)
     ]
-    return Topology(tuple(nodes), tuple(dict.fromkeys(edges)), tuple(rows))
+    return Topology(tuple(nodes), tuple(rows))
 
 
 def with_object_statuses(topology: Topology, statuses: ObjectStatuses) -> Topology:
@@ -112,52 +93,6 @@ def _with_lost_nodes(row: TopologyRow, failed: Collection[str], unreachable: Col
     if row.state in ("ok", "info") and any(member.node in failed for member in members):
         return replace(row, state="warn", status_text=_("Affected"))
     return row.with_stale_status()
-
-
-def _rows_from_edges(
-    state: ClusterState, subsystem: Subsystem[Any, Any], edges: Sequence[Edge]
-) -> Iterator[TopologyRow]:
-    """Yield a row for each group of linked nodes. Edges have no status, so it comes from the node components."""
-    if not edges:
-        return
-    entry = next(entry for entry, candidate in subsystem_entries() if candidate is subsystem)
-    components = [
-        TopologyMember(
-            component.node, state=component.row_severity, label=component.row_status[1], detail=component.name
-        )
-        for component in subsystem.node_components(state.state_of(subsystem), state.profile)
-        if component.name
-    ]
-    components.sort(key=lambda member: STATES_BY_URGENCY.index(member.state), reverse=True)
-    worst_by_node = {member.node: member for member in components}
-    for layer in Layer:
-        layer_edges = [edge for edge in edges if _EDGE_LAYERS[edge.kind] is layer]
-        for nodes in _linked_groups(layer_edges):
-            is_degraded = any(edge.kind is EdgeKind.MISSING and edge.a in nodes for edge in layer_edges)
-            yield TopologyRow(
-                key=f"{subsystem.id}/{layer}/{nodes[0]}",
-                object_path=subsystem.id,
-                layer=layer,
-                name=subsystem.name,
-                members=tuple(
-                    worst_by_node.get(node) or TopologyMember(node, "info", _("member"), icon="circle-dot")
-                    for node in nodes
-                ),
-                icon=entry.icon or "layers",
-                state="warn" if is_degraded else "info",
-                status_text=_("Degraded") if is_degraded else "",
-                open_action_id=f"page:{entry.id}" if entry.has_page else "",
-            )
-
-
-def _linked_groups(edges: Sequence[Edge]) -> list[list[str]]:
-    """Return the connected components of a graph, sorted by name."""
-    groups: list[set[str]] = []
-    for edge in edges:
-        ends = {edge.a, edge.b}
-        merged = ends.union(*(group for group in groups if group & ends))
-        groups = [*(group for group in groups if not group & ends), merged]
-    return sorted(sorted(group) for group in groups)
 
 
 def _topology_node(state: ClusterState, node: NodeState, simulation: FailureSimulation | None) -> TopologyNode:

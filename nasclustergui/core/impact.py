@@ -22,12 +22,6 @@ class Harm(IntEnum):
     OUTAGE = 4  # Lasts until the failed parts are back.
     DATA_LOSS = 5  # Permanent.
 
-    # Deprecated aliases, for external subsystems.
-    LESS = REDUCED_REDUNDANCY
-    WORSE = DEGRADED
-    STOPS = OUTAGE
-    LOSES = DATA_LOSS
-
     @property
     def json_name(self) -> str:
         """The stable name in JSON output."""

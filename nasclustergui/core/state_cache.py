@@ -8,7 +8,7 @@ from nasclustergui.core.i18n import language
 from nasclustergui.core.unchanged import LastResultCache
 
 # The fields of a state that only say when it was read.
-READ_TIME_FIELDS = ("read_at", "status_read_at", "swarm_read_at", "status_at")  # The last is for external states.
+READ_TIME_FIELDS = ("read_at", "status_read_at", "swarm_read_at")
 
 
 def comparable_fields(state: Any) -> dict[str, object]:

@@ -16,17 +16,6 @@ NO_ATTENTION_STATES = frozenset({"info", "ok", "stopped"})
 WORKING_STATES = frozenset({"info", "ok", "busy"})
 
 
-class EdgeKind(StrEnum):
-    """How two nodes are related."""
-
-    REPLICATES = "shares"  # They hold replicas of the same files.
-    MISSING = "missing"  # They should, but one replica is offline.
-    QUORUM = "quorum"  # They form a quorum, as etcd members or Swarm managers.
-    BALANCES = "balances"  # One is a load balancer and the other its backend.
-
-    SHARES = REPLICATES  # Deprecated alias, for external subsystems.
-
-
 class Layer(StrEnum):
     """The sections of the topology, from top to bottom."""
 
@@ -152,24 +141,10 @@ class TopologyRow:
 
 
 @dataclass(frozen=True)
-class Edge:
-    """A link between two nodes, identified by their keys."""
-
-    a: str
-    b: str
-    kind: EdgeKind
-
-
-@dataclass(frozen=True)
 class Topology:
-    """The nodes and rows of a cluster, in display order.
-
-    Attributes:
-        edges: The links from subsystems that have no rows of their own. `rows` includes the rows derived from them.
-    """
+    """The nodes and rows of a cluster, in display order."""
 
     nodes: tuple[TopologyNode, ...] = ()
-    edges: tuple[Edge, ...] = ()
     rows: tuple[TopologyRow, ...] = ()
 
     def failure_domains(self) -> tuple[str, ...]:

@@ -7,8 +7,6 @@ from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.sudo_refusals import SudoRefusal
 
-Link = LinkState  # The earlier name.
-
 
 @dataclass(frozen=True)
 class NodeState:

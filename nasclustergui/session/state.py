@@ -79,11 +79,6 @@ class ClusterState:
             (subsystem, state) for subsystem, state in self.subsystem_states if subsystem.id not in self.read_errors
         )
 
-    @property
-    def available_fresh(self) -> tuple[tuple[Subsystem[Any, Any], Any], ...]:
-        """The deprecated name of `fresh_subsystem_states`."""
-        return self.fresh_subsystem_states
-
     @cached_property
     def never_read_subsystems(self) -> tuple[Subsystem[Any, Any], ...]:
         """The configured subsystems that have never been read successfully."""

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from nasclustergui.core.events import Action
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.topology import Edge, TopologyRow
+from nasclustergui.core.topology import TopologyRow
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem.binding import overrides
 
@@ -149,12 +149,5 @@ class NodeHooks[S]:
 
         The scenario is empty unless a failure is simulated; each row's state is then what it would be after that
         failure. The caller itself marks members on failed nodes as failed, and outdated rows as stale.
-        """
-        return ()
-
-    def topology_edges(self, state: S) -> Iterable[Edge]:
-        """Return links between nodes, as a simpler alternative to `topology_rows`.
-
-        Each group of linked nodes becomes a row. Links to nodes outside the profile are ignored.
         """
         return ()

@@ -9,7 +9,6 @@ from nasclustergui.core.events import Action
 if TYPE_CHECKING:
     from nasclustergui.console.object_health import ObjectHealth
     from nasclustergui.core.dashboards import GrafanaDashboard, MetricsEndpoint
-    from nasclustergui.core.probes import ProbesState
     from nasclustergui.machines.model import NodesState
 
 
@@ -17,7 +16,6 @@ class OverviewTile(NamedTuple):
     """A total in the header of the Overview page.
 
     It shows the title and the value with its unit. `display_state` replaces the icon unless it is "ok".
-    `fill_fraction`, from 0 to 1, is not displayed; see `Capacity`.
 
     Attributes:
         object_path: The path that contains its objects, whose worst status it shows. By default the subsystem's ID.
@@ -30,7 +28,6 @@ class OverviewTile(NamedTuple):
     unit: str = ""
     tooltip_detail: str = ""
     display_state: str = ""
-    fill_fraction: float | None = None
     stale: bool = False
     object_path: str = ""
     healthy_paths: tuple[str, ...] = ()
@@ -166,10 +163,6 @@ class StatusOutputHooks[S]:
     def node_json(self, state: S | None, node: str) -> dict[str, Any]:
         """Return the JSON output for one node, whose keys must stay stable."""
         return {}
-
-    def with_probe_results(self, state: S | None, probes: ProbesState) -> S | None:
-        """Return the state for `print_status` and the subsystem's page, so that their rows can show failed probes."""
-        return state
 
     def print_status(self, state: S | None, error: NasError | None) -> None:
         """Print the subsystem's tables."""

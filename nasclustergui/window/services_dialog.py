@@ -1,6 +1,5 @@
 """The dialog that lists the supported services that this cluster does not have, and how to get them."""
 
-from collections.abc import Iterator
 from functools import partial
 
 from PySide6.QtCore import QSize
@@ -10,7 +9,6 @@ from nasclustergui.cluster.add_service.flow import INSTALL_ACTION
 from nasclustergui.cluster.add_service.offers import ServiceOffer, missing_offers, missing_prerequisites
 from nasclustergui.cluster.add_service.search import START_SETUP_ACTION
 from nasclustergui.core.i18n import _
-from nasclustergui.registry import MORE, subsystem_entries
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Icon, Label, as_widget, button, col, row, stretched
@@ -39,7 +37,6 @@ class ServicesDialog(DialogFrame):
         more = Label(_("Add keepalived, or extend a service to more nodes."), "caption", "text_secondary", wrap=True)
         lines = (
             *map(self._offer_row, missing_offers(state)),
-            *self._third_party_rows(),
             as_widget(row(stretched(more), self.install_button, gap=10)),
         )
         self.edit_button = button(_("Open cluster settings…"), on_click=self.accept)
@@ -61,16 +58,6 @@ class ServicesDialog(DialogFrame):
         set_up.setAccessibleDescription(_(offer.title))
         self.setup_buttons[offer.id] = set_up
         return self._service_row(offer.icon, _(offer.title), texts, [*self._page_button(offer.page_id), set_up])
-
-    def _third_party_rows(self) -> Iterator[QWidget]:
-        """Yield the missing subsystems from outside the package, which say what the profile lacks for them."""
-        missing = self._window.missing_services()
-        for entry, subsystem in subsystem_entries():
-            if entry in MORE and entry in missing:
-                absence = subsystem.not_configured_error(self._state.profile)
-                not_found = _("Not found on any node. Its page appears as soon as it is installed on one.")
-                text = absence.message_with_hint if absence is not None else not_found
-                yield self._service_row(entry.icon, entry.title, [text], self._page_button(entry.id))
 
     def _page_button(self, page_id: str) -> list[Button]:
         """Return the button that shows a page which the sidebar leaves out, if this is one."""

@@ -334,14 +334,10 @@ class Workspace(QObject):
             self.notifier.update(controller.verdict.alerts)
         self.nodes_page.badge_changed.emit(*nodes_badge(state, controller.problems))
         self._show_timeline()
-        shown = {
-            subsystem.id: subsystem.with_probe_results(reading, state.probes)
-            for subsystem, reading in state.subsystem_states
-        }
         for name, page in self._subsystem_pages():
             page.set_disks(controller.disks)
             if name in state.states_by_subsystem or name in state.read_errors:
-                page.set_state(shown.get(name), state.read_errors.get(name))
+                page.set_state(state.states_by_subsystem.get(name), state.read_errors.get(name))
             prefixes = (f"{name}/", f"{PROBLEM_KEY_PREFIX}{name}/")
             page.set_problems([problem for problem in controller.problems if problem.key.startswith(prefixes)])
         self.status_feed.publish(controller.verdict.object_statuses)

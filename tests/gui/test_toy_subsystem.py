@@ -1,4 +1,4 @@
-"""A subsystem from outside the package, registered with one line, appears everywhere."""
+"""A subsystem with one entry in the registry appears everywhere."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -17,11 +17,13 @@ from nasclustergui.cluster.topology import build_topology
 from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.ui.theme import style
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.workspace import Workspace
 from tests.gui.test_problem_buttons import IdleJobs
 from tests.support import cluster_scenes
+from tests.support.registry_entries import registered
 from tests.toy.model import BellState
 from tests.toy.plans import plan_silence
 from tests.toy.subsystem import TOY
@@ -33,11 +35,9 @@ SILENT = BellState({"node1": False, "node2": False})
 
 
 @pytest.fixture(autouse=True)
-def registered(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Register the toy subsystem."""
-    monkeypatch.setattr(
-        registry, "MORE", [registry.RegistryEntry("toy", "bell", "Bells", "tests.toy", "bells on the nodes")]
-    )
+def toy_entry() -> Iterator[None]:
+    with registered(registry.RegistryEntry("toy", "bell", "Bells", "tests.toy", "bells on the nodes")):
+        yield
 
 
 @pytest.fixture
@@ -83,7 +83,6 @@ def test_nodes_and_topology_show_it() -> None:
     first = node_rows(state)[0]
     assert first.cells[3].text == "Bell rings"
     assert [child.cells[0].text for child in first.children] == ["bell"]
-    assert [(edge.a, edge.b) for edge in build_topology(state).edges] == [("node1", "node2")]
     (row,) = build_topology(state).rows
     assert (row.name, row.open_action_id) == ("Bells", "page:toy")
     assert [(member.node, member.label) for member in row.members] == [("node1", "Rings"), ("node2", "Silent")]
@@ -101,7 +100,7 @@ def test_its_plan_runs_and_its_command_is_available(
 
 
 def test_it_adds_steps_to_a_drain(session: Session) -> None:
-    share = read_lifecycle_steps(session, "node1", "drain", Job("look"))
+    share = read_lifecycle_steps(session, "node1", LifecycleEvent.DRAIN, Job("look"))
     found = DrainFacts("node1", cluster_scenes.etcd(), lifecycle_steps=share)
     plan = plan_drain(found, "", "anna@desk", PROFILE.name)
     assert "Silence the bell of node1" in [step.title for step in plan.steps]

@@ -86,7 +86,7 @@ class SimulatedUser:
 
     def wait_refused(self, nodes: SshNodes, name: str) -> NasError:
         """Wait until the node's login has failed, and return the error."""
-        self.wait(lambda: nodes.link_info(name).state is LinkState.REFUSED)
+        self.wait(lambda: nodes.link_info(name).state is LinkState.LOGIN_REFUSED)
         error = nodes.link_info(name).error
         assert error is not None
         return error

@@ -51,7 +51,9 @@ def open_window(cluster: Lab, path: Path) -> Iterator[FullWindow]:
 
 
 def refused_nodes(window: FullWindow) -> list[str]:
-    return [node.name for node in window.controller.state.nodes.nodes if node.connection_state is LinkState.REFUSED]
+    return [
+        node.name for node in window.controller.state.nodes.nodes if node.connection_state is LinkState.LOGIN_REFUSED
+    ]
 
 
 def test_wrong_password_is_not_retried_automatically(cluster: Lab, tmp_path: Path, output: Path) -> None:

@@ -179,7 +179,7 @@ def _nodes() -> Iterator[tuple[str, ClusterState]]:
     yield "a node is silent", node(connection_state=LinkState.LOST, error="connection timeout")
     silent = tuple(replace(each, connection_state=LinkState.LOST, error="no route") for each in healthy.nodes.nodes)
     yield "all nodes are silent", replace(healthy, nodes=replace(healthy.nodes, nodes=silent))
-    yield "a node refuses us", node(connection_state=LinkState.REFUSED, error="wrong password")
+    yield "a node refuses us", node(connection_state=LinkState.LOGIN_REFUSED, error="wrong password")
     yield "sudo refuses us", node(sudo_refusal=SudoRefusal("sudo requires a terminal"))
     full = FileSystem("/dev/sda1", "ext4", "/", 100, 4)
     yield (

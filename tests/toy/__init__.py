@@ -1,1 +1,1 @@
-"""A complete small subsystem from outside of the program: the example of docs/adding-a-subsystem.md."""
+"""A minimal subsystem, which shows that one registry entry is enough to appear everywhere."""

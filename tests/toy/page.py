@@ -2,10 +2,10 @@
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.session.session import Session
-from nasclustergui.ui.cell import Cell, Row
-from nasclustergui.ui.jobs import Jobs
-from nasclustergui.ui.page import ServicePage
-from nasclustergui.ui.parts import Tree, col
+from nasclustergui.ui.jobs.runner import JobRunner
+from nasclustergui.ui.pages.page import ServicePage
+from nasclustergui.ui.tables.cell import Cell, Row
+from nasclustergui.ui.widgets.parts import Tree, col, stretched
 from tests.toy.model import BellState
 from tests.toy.plans import plan_silence
 
@@ -18,8 +18,8 @@ class ToyPage(ServicePage):
     def __init__(self, cluster: str) -> None:
         super().__init__()
         self._cluster = cluster
-        self.tree = Tree([("Bell", -1), ("State", 120)], name="Bells")
-        self.setLayout(col((self.tree, 1), margins=(24, 4, 24, 16)))
+        self.tree = Tree([("Bell", -1), ("State", 120)], accessible_name="Bells")
+        self.setLayout(col(stretched(self.tree), margins=(24, 4, 24, 16)))
 
     def set_state(self, state: BellState | None, error: NasError | None = None) -> None:
         """See `ServicePage`."""
@@ -36,6 +36,6 @@ class ToyPage(ServicePage):
         return verb == "toy.silence"
 
 
-def make(session: Session, _jobs: Jobs) -> ToyPage:
+def make(session: Session, _jobs: JobRunner) -> ToyPage:
     """For the window of a cluster."""
     return ToyPage(session.profile.name)

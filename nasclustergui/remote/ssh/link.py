@@ -35,7 +35,6 @@ class LinkState(StrEnum):
     CONNECTING = "connecting"  # Never connected in this session.
     LOST = "lost"  # Was online before.
     LOGIN_REFUSED = "refused"  # Reachable, but the login or the host key check fails.
-    REFUSED = LOGIN_REFUSED  # The earlier name.
 
 
 @dataclass(frozen=True)

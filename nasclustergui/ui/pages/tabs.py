@@ -177,11 +177,6 @@ class TabView(QWidget):
     def set_tab_visible(self, tab_id: str, visible: bool) -> None:
         self.tab_row.set_tab_available(self.ids.index(tab_id), visible)
 
-    def set_tab_title(self, tab_id: str, title: str) -> None:
-        index = self.ids.index(tab_id)
-        if title != self.bar.tabText(index):
-            self.bar.setTabText(index, title)
-
     def discard_contents(self) -> None:
         """Delete the widgets that the tabs' functions created, because the tabs are to show another object."""
         for tab_id, tab in self._tabs.items():

@@ -1,13 +1,12 @@
 """Several views within one tab, so that a tab needs no tabs of its own."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from PySide6.QtWidgets import QStackedWidget, QWidget
 
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.pages.action_bar import ActionBar
-from nasclustergui.ui.pages.menus import MenuGroups
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.fields import combo
@@ -30,16 +29,14 @@ class ViewSwitcher(QWidget):
         selector: The drop-down list. Its index is that of the view.
     """
 
-    def __init__(
-        self, name: str, views: Sequence[SwitchableView], menu: Callable[[], MenuGroups] | None = None
-    ) -> None:
-        """`name` is the accessible name of the drop-down list. `menu` returns the groups of the "Actions" menu."""
+    def __init__(self, name: str, views: Sequence[SwitchableView]) -> None:
+        """`name` is the accessible name of the drop-down list."""
         super().__init__()
         self._views = tuple(views)
         self.selector = combo(((view.title, None) for view in views), name)
         caption = Label(_("Show"), "caption", "text_secondary")
         caption.setBuddy(self.selector)
-        self.action_bar = ActionBar(menu=menu, left_widgets=[caption, self.selector])
+        self.action_bar = ActionBar(left_widgets=[caption, self.selector])
         self._stack = QStackedWidget()
         for view in views:
             self._stack.addWidget(view.widget)

@@ -34,15 +34,12 @@ _TIP_CHARACTERS = 90
 
 
 class CellDelegate(QStyledItemDelegate):
-    """A single delegate for all columns. `row_height_token` names the row height in `tokens.SIZES`."""
+    """A single delegate for all columns."""
 
-    def __init__(
-        self, model: TreeModel, flat: bool, row_height_token: str = "row", parent: QWidget | None = None
-    ) -> None:
+    def __init__(self, model: TreeModel, flat: bool, parent: QWidget | None = None) -> None:
         super().__init__(parent)
         self._model = model
         self._flat = flat
-        self._row_height_token = row_height_token
         self._painters: dict[CellKind, Callable[[QPainter, QRectF, Cell, QColor, bool], None]] = {
             CellKind.NAME: self._paint_name,
             CellKind.STATE: self._paint_state,
@@ -54,7 +51,7 @@ class CellDelegate(QStyledItemDelegate):
         }
 
     def sizeHint(self, _option: QStyleOptionViewItem, _index: Index) -> QSize:
-        return QSize(10, theme.size(self._row_height_token))
+        return QSize(10, theme.size("row"))
 
     def paint(self, painter: QPainter, option: QStyleOptionViewItem, index: Index) -> None:
         """Paint a cell. The view has already painted the row's background."""

@@ -82,7 +82,7 @@ def role_color(role: str) -> QColor:
     """Return the colour of a role. The QColor is shared, so copy it before changing it."""
     result = _colors.get(role)
     if result is None:
-        result = _colors[role] = QColor(tokens.THEMES[_active.name][tokens.DEPRECATED_ROLES.get(role, role)])
+        result = _colors[role] = QColor(tokens.THEMES[_active.name][role])
     return result
 
 
@@ -147,10 +147,6 @@ def font_metrics(style: str = "body", tabular_digits: bool = False) -> QFontMetr
 def text_width(text: str, style: str = "body", tabular_digits: bool = False) -> int:
     """Return the width of one line of text, rounded up."""
     return int(font_metrics(style, tabular_digits).horizontalAdvance(text)) + 1
-
-
-# Collected here because `deprecated_names` may replace these functions with wrappers that have no `cache_clear`.
-_FONT_CACHES = (font, font_metrics, text_width)
 
 
 def px(value: float) -> int:
@@ -241,7 +237,7 @@ def apply_theme(theme: str, text_scale: float = 1.0, reduce_motion: bool = False
     _active.scale = min(max(text_scale, TEXT_SCALES[0]), TEXT_SCALES[-1])
     _active.reduce_motion = reduce_motion
     _colors.clear()
-    for cached_function in _FONT_CACHES:
+    for cached_function in (font, font_metrics, text_width):
         cached_function.cache_clear()
     app = QApplication.instance()
     if isinstance(app, QApplication):

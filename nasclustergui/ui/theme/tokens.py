@@ -44,7 +44,6 @@ _COLORS = {
     "band_test": ("#0B6E68", "#0E7A73", "#064A46", "#0E7A73"),
     "band_lab": ("#4B5563", "#5A6575", "#2F3742", "#5A6575"),
 }
-DEPRECATED_ROLES = {"text2": "text_secondary", "text3": "text_muted"}
 THEMES = {name: {role: colors[n] for role, colors in _COLORS.items()} for n, name in enumerate(_THEME_NAMES)}
 
 # Chart series are distinguished by colour, dash pattern and label.

@@ -140,9 +140,6 @@ class Label(QLabel):
         return wide
 
 
-label = Label  # Deprecated
-
-
 class ElidedLabel(QWidget):
     """A single line that is elided at the end, or in the middle for paths. The tooltip has the full text."""
 

@@ -8,6 +8,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import tokens
 from nasclustergui.ui.theme.icons import ICON_DIR
 from nasclustergui.ui.theme.manager import font, role_color
+from nasclustergui.ui.widgets.card import draw_meter
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     BackgroundWidget,
@@ -18,7 +19,6 @@ from nasclustergui.ui.widgets.parts import (
     Tag,
     button,
     col,
-    draw_meter,
     fixed_space,
     row,
     stretched,

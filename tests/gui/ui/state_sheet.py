@@ -7,14 +7,13 @@ from nasclustergui.ui.widgets.parts import (
     BackgroundWidget,
     Banner,
     EmptyPlaceholder,
-    ErrorPlaceholder,
     Field,
-    LoadingPlaceholder,
     Panel,
     button,
     col,
     stretched,
 )
+from nasclustergui.ui.widgets.placeholders import ErrorPlaceholder, LoadingPlaceholder
 from nasclustergui.ui.widgets.toast import ToastManager
 
 

@@ -69,7 +69,7 @@ class FakeNodes:
         self.retried.append(name)
 
     def fail(self, error: HostKeyUnknown | HostKeyChanged) -> None:
-        self.infos[error.node] = LinkInfo(LinkState.REFUSED, error)
+        self.infos[error.node] = LinkInfo(LinkState.LOGIN_REFUSED, error)
         for listener in self.listeners:
             listener(error.node, self.infos[error.node])
 
@@ -186,7 +186,7 @@ def test_revoked_key_has_no_removal_command(tmp_path: Path) -> None:
 
 
 def test_keys_arriving_together_share_one_dialog(qtbot: QtBot, dialogs: HostKeyPrompter, nodes: FakeNodes) -> None:
-    nodes.infos["node1"] = LinkInfo(LinkState.REFUSED, unknown_key(1))  # fails before the prompter is started
+    nodes.infos["node1"] = LinkInfo(LinkState.LOGIN_REFUSED, unknown_key(1))  # fails before the prompter is started
     dialogs.start()
     nodes.fail(unknown_key(2))
     dialog = open_dialog(qtbot, dialogs)

@@ -22,7 +22,7 @@ from tests.support import cluster_scenes
 pytestmark = pytest.mark.extended
 
 INTERVAL = 5
-PAGES = [entry.id for entry in registry_entries() if entry.id and entry.has_page]
+PAGES = [entry.id for entry in registry_entries() if entry.has_page]
 
 
 class IdleJobs(JobRunner):

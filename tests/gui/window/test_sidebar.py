@@ -8,7 +8,6 @@ from PySide6.QtCore import Qt
 from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
-from nasclustergui import registry
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.profile import NodeService, Profile, with_service_nodes
 from nasclustergui.registry import Group, RegistryEntry
@@ -23,6 +22,7 @@ from nasclustergui.window.workspace import Workspace
 from tests.gui.test_problem_buttons import IdleJobs, StaticSession
 from tests.gui.window.test_small_screens import SMALLEST
 from tests.support import cluster_scenes
+from tests.support.registry_entries import registered
 
 WITH_DOCKER = DockerState(engines=(DockerEngine("node1", version="27.1"),))
 WITHOUT_DOCKER = DockerState(engines=(DockerEngine("node1", docker_missing=True),))
@@ -143,19 +143,12 @@ def test_all_pages_fit_a_small_screen_and_scroll_with_large_text(all_services: W
     assert view.viewport().rect().contains(view.visualRect(view.currentIndex()).center())
 
 
-def test_third_party_pages_choose_their_group(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
-    more = [
-        RegistryEntry("bells", "bell", "Bells"),
-        registry.SEPARATOR,
-        RegistryEntry("minio", "disc", "MinIO", group=Group.STORAGE),
-        RegistryEntry("tapes", "disc", "Tapes", group="Backup"),
-    ]
-    monkeypatch.setattr(registry, "MORE", more)
-    window = MainWindow()
-    qtbot.addWidget(window)
-    listed = " / ".join(rows(window))
+def test_a_page_is_listed_at_the_end_of_its_group(qtbot: QtBot) -> None:
+    with registered(RegistryEntry("minio", "disc", "MinIO", group=Group.STORAGE)):
+        window = MainWindow()
+        qtbot.addWidget(window)
+        listed = " / ".join(rows(window))
     assert "Storage / GlusterFS / Ceph / DRBD / Access / MinIO / Client access" in listed
-    assert "Backup / Tapes / Other services / Bells / Monitoring" in listed
 
 
 class HostPage(Page):
@@ -173,9 +166,9 @@ class EmbeddedPage(Page):
     page_id = "racks"
 
 
-def test_embedded_page_is_shown_and_counted_by_its_host(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(registry, "MORE", [RegistryEntry("racks", "server", "Racks", parent_page_id="nodes")])
-    window = MainWindow()
+def test_embedded_page_is_shown_and_counted_by_its_host(qtbot: QtBot) -> None:
+    with registered(RegistryEntry("racks", "server", "Racks", parent_page_id="nodes")):
+        window = MainWindow()
     qtbot.addWidget(window)
     host = HostPage()
     embedded = EmbeddedPage()

@@ -23,7 +23,7 @@ from tests.support import cluster_scenes, storage_scenes
 pytestmark = pytest.mark.extended
 
 SMALLEST = QSize(1366, 768) - ASSUMED_PANEL_SIZE - WINDOW_FRAME_SIZE
-PAGES = [entry.id for entry in registry_entries() if entry.id and entry.has_page]
+PAGES = [entry.id for entry in registry_entries() if entry.has_page]
 DIALOGS = ("create", "add-brick:data", "stop:data", "delete:scratch", "failed-disk:data", "replace-brick:data")
 
 

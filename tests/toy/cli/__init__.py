@@ -1,11 +1,11 @@
-"""`toy silence NODE`."""
+"""The command `toy silence NODE`."""
 
 import argparse
 
-from nasclustergui.console.words import Words, finish
+from nasclustergui.console.commands import CommandGroup, add_common_options
 
 
 def add(parser: argparse.ArgumentParser) -> None:
-    """Its words."""
-    words = Words(parser.add_subparsers(dest="kind", required=True, metavar="WORD"), __name__, finish)
-    words.word("silence", "stop a bell", "run:silence", change=True).add_argument("node", metavar="NODE")
+    parsers = parser.add_subparsers(dest="kind", required=True, metavar="COMMAND")
+    commands = CommandGroup(parsers, __name__, add_common_options)
+    commands.add_command("silence", "stop a bell", "run:silence", {"node": "the node"}, runs_plan=True)

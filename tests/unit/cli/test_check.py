@@ -43,7 +43,7 @@ def healthy_cluster(**more: Any) -> ClusterState:
 
 
 FULL = replace(ONLINE, last_sample=replace(SAMPLE, filesystems=(FileSystem("/dev/sdb", "xfs", "/b", 100, 1),)))
-REFUSED = replace(ONLINE, connection_state=LinkState.REFUSED, error="node1: 10.0.0.1 rejected the login of ana")
+REFUSED = replace(ONLINE, connection_state=LinkState.LOGIN_REFUSED, error="node1: 10.0.0.1 rejected the login of ana")
 NODES = {"nodes": 100.0}  # A single reading has no older state to fall back on.
 HANGS = {"gluster": ServiceDown("glusterd hung.")}
 

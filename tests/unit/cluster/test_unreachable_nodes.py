@@ -119,7 +119,7 @@ def test_nodes_with_reachable_etcd_are_not_reported_as_down() -> None:
 
 @pytest.mark.parametrize("untrusted", ["", "node3"])
 def test_all_logins_refused_is_headline_with_host_key_first(untrusted: str) -> None:
-    snapshot = all_nodes_unreachable("gluster", connection_state=LinkState.REFUSED)
+    snapshot = all_nodes_unreachable("gluster", connection_state=LinkState.LOGIN_REFUSED)
     nodes = tuple(replace(node, host_key_untrusted=node.name == untrusted) for node in snapshot.nodes.nodes)
     first = find_problems(replace(snapshot, nodes=NodesState(nodes)))[0]
     assert (first.severity, first.key) == (Severity.CRITICAL, f"nodes/{untrusted or 'node1'}/link")
@@ -156,7 +156,7 @@ def test_error_shared_by_all_nodes_comes_first() -> None:
     [(False, "Login to node2 was refused"), (True, "No connection to node2: a host key is not trusted")],
 )
 def test_title_distinguishes_refused_login_from_untrusted_key(untrusted: bool, title: str) -> None:
-    assert link_problem(cluster(connection_state=LinkState.REFUSED, host_key_untrusted=untrusted)).title == title
+    assert link_problem(cluster(connection_state=LinkState.LOGIN_REFUSED, host_key_untrusted=untrusted)).title == title
 
 
 def test_unknown_bricks_of_offline_node_are_no_separate_problem() -> None:

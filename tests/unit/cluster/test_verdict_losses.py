@@ -44,7 +44,7 @@ SHAPES = (
     volume(VolumeType.REPLICATE, (1, 2, 3, 2, 3, 4), size=3),
     volume(options=SERVER),
 )
-LINKS = (LinkState.ONLINE, LinkState.REFUSED, LinkState.LOST)
+LINKS = (LinkState.ONLINE, LinkState.LOGIN_REFUSED, LinkState.LOST)
 BRICK = (True, False, None)  # Online, offline, unknown
 READING = ("good", "old", "never")
 

@@ -125,7 +125,9 @@ def test_lost_node_is_critical_and_keeps_last_seen_time() -> None:
 
 def test_refused_login_reports_reason() -> None:
     (problem,) = problems(
-        state(replace(ONLINE, connection_state=LinkState.REFUSED, error="node1: wrong password", hint="Enter it."))
+        state(
+            replace(ONLINE, connection_state=LinkState.LOGIN_REFUSED, error="node1: wrong password", hint="Enter it.")
+        )
     )
     assert problem.text == "Wrong password."
     assert problem.action == Action("nodes.connect", "node1", "Connect…")

@@ -41,6 +41,4 @@ def test_every_lazy_hook_exists_and_overrides_a_hook() -> None:
 
 
 def test_every_read_time_field_exists() -> None:
-    assert set(READ_TIME_FIELDS) - {"status_at"} <= {
-        field.name for field in (*fields(GlusterState), *fields(DockerState))
-    }
+    assert set(READ_TIME_FIELDS) <= {field.name for field in (*fields(GlusterState), *fields(DockerState))}

@@ -31,7 +31,7 @@ class KeyDelegate(CellDelegate):
 
     def __init__(self, model: KeyTableModel, view: KeyTable) -> None:
         # the base class only calls `cell` on the model
-        super().__init__(cast(TreeModel, model), flat=False, row_height_token="row", parent=view)
+        super().__init__(cast(TreeModel, model), flat=False, parent=view)
         self._key_model = model
         self._view = view
 

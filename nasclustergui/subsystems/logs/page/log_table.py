@@ -43,7 +43,7 @@ class LogDelegate(CellDelegate):
 
     def __init__(self, model: LogModel, view: LogTable) -> None:
         # the delegate only needs the model's cells
-        super().__init__(cast(TreeModel, model), flat=True, row_height_token="row", parent=view)
+        super().__init__(cast(TreeModel, model), flat=True, parent=view)
         self._view = view
 
     def paint(self, painter: QPainter, option: QStyleOptionViewItem, index: Index) -> None:

@@ -11,16 +11,8 @@ from nasclustergui.ui.dialogs.errors import ErrorDialog, describe_error, error_r
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets import banner
 from nasclustergui.ui.widgets.fields import Field, SearchField, TextArea
-from nasclustergui.ui.widgets.parts import (
-    Banner,
-    Button,
-    ContentStack,
-    EmptyPlaceholder,
-    ErrorPlaceholder,
-    Label,
-    LoadingPlaceholder,
-    button,
-)
+from nasclustergui.ui.widgets.parts import Banner, Button, ContentStack, EmptyPlaceholder, Label, button
+from nasclustergui.ui.widgets.placeholders import ErrorPlaceholder, LoadingPlaceholder
 from nasclustergui.ui.widgets.toast import Toast, ToastManager
 
 FAILED = CommandFailed(

@@ -162,7 +162,7 @@ def test_wrong_password_is_not_retried_automatically() -> None:
     harness = LinkHarness(SecretRefused("nas-1", "wrong password"), StubTransport())
     harness.link.start()
     info = harness.step()
-    assert (info.state, info.retry_at) == (LinkState.REFUSED, None)
+    assert (info.state, info.retry_at) == (LinkState.LOGIN_REFUSED, None)
     harness.link.tick(time.monotonic() + 86400)
     harness.link.retry_unless_refused()
     assert not harness.connect_pool.work
@@ -181,7 +181,7 @@ def test_other_refusals_are_retried_rarely(error: NodeError, low: float, high: f
     harness = LinkHarness(error)
     harness.link.start()
     info = harness.step()
-    assert info.state is LinkState.REFUSED
+    assert info.state is LinkState.LOGIN_REFUSED
     assert info.retry_at is not None
     assert low < info.retry_at - time.time() < high
 

@@ -240,7 +240,7 @@ class TestPasswords:
         assert str(error) == "nas-1: the password for root was rejected"
         assert "falsch" not in f"{error!r}{error.hint}{error.details}{caplog.text}"
         assert sshd.logins == ["root"]
-        assert nodes.link_info("nas-1").state is LinkState.REFUSED
+        assert nodes.link_info("nas-1").state is LinkState.LOGIN_REFUSED
         credentials.answers["password"] = "right"
         nodes.retry_now("nas-1")
         assert nodes["nas-1"].run(Command(("echo",))).status == 0
@@ -289,7 +289,7 @@ class TestHostKeys:
         assert HOST_KEYS["other"].fingerprint in error.details
         assert sshd.host_key.fingerprint in error.details
         assert sshd.logins == []
-        assert nodes.link_info("nas-1").state is LinkState.REFUSED
+        assert nodes.link_info("nas-1").state is LinkState.LOGIN_REFUSED
 
     def test_key_of_another_node_is_named_and_cannot_be_confirmed(
         self, servers: Callable[..., FakeSshd], cluster: ClusterFactory
