@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.events import Problem
 
 if TYPE_CHECKING:
-    from nasclustergui.subsystems.share.model import SmbShare
+    from nasclustergui.subsystems.share.model.shares import SmbShare
 
 
 def with_recycle_bins(problems: Sequence[Problem], shares: Iterable[SmbShare]) -> list[Problem]:

@@ -96,10 +96,12 @@ class Subsystem[S, M: Manager[Any]](
     Attributes:
         id: The ID in `registry.py`. It also identifies the subsystem's state, driver and errors.
         name: The service's name, spelled as its vendor does.
+        state_module: The module of its package that defines its state.
     """
 
     id: str
     name: str
+    state_module = "model"
 
     @cached_property
     def has_state(self) -> bool:

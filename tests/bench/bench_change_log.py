@@ -7,7 +7,7 @@ import time
 from collections.abc import Iterator
 from statistics import median
 
-from nasclustergui.subsystems.share.changes.steps import LOG_DIRECTORY
+from nasclustergui.subsystems.share.samba.change_log_steps import LOG_DIRECTORY
 from tests.bench.measure import Figure
 from tests.lab.cluster import Lab
 from tests.lab.failover_cluster import CEPH_LAB, create_volume_on_first_node, holder

@@ -9,7 +9,7 @@ from contextlib import ExitStack
 from dataclasses import replace
 from statistics import median
 
-from nasclustergui.subsystems.share.benchmark.model import ShareBenchmarkSettings, ShareWorkload
+from nasclustergui.subsystems.share.model.benchmark import ShareBenchmarkSettings, ShareWorkload
 from nasclustergui.subsystems.share.subvolumes.steps import subvolume_command
 from tests.bench.measure import Figure
 from tests.bench.share_servers import FAILOVER, ShareServer, install_program, measure_in_turns

@@ -10,9 +10,9 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from statistics import median
 
-from nasclustergui.subsystems.share.benchmark.model import ShareBenchmarkSettings, ShareWorkload
 from nasclustergui.subsystems.share.benchmark.text import rate_text, workload_title
-from nasclustergui.subsystems.share.failover.local_locks import LOCAL_LOCK_PARAMETERS
+from nasclustergui.subsystems.share.holders.local_locks import LOCAL_LOCK_PARAMETERS
+from nasclustergui.subsystems.share.model.benchmark import ShareBenchmarkSettings, ShareWorkload
 from tests.bench.measure import Figure
 from tests.bench.share_servers import FAILOVER, OURS, PLAIN, ShareServer, measure_in_turns, start_failover_servers
 from tests.faults.failover.events import without_power

@@ -7,8 +7,8 @@ nodes. The client is the one of `share benchmark`; it runs on the serving node.
 from collections.abc import Iterator, Mapping, Sequence
 from statistics import median
 
-from nasclustergui.subsystems.share.benchmark.model import ProtocolRates, ShareBenchmarkSettings, ShareWorkload
 from nasclustergui.subsystems.share.benchmark.text import rate_text, workload_title
+from nasclustergui.subsystems.share.model.benchmark import ProtocolRates, ShareBenchmarkSettings, ShareWorkload
 from tests.bench.measure import Figure
 from tests.bench.share_servers import OFFICE, OURS, PLAIN, STOCK, ShareServer, measure_in_turns, start_servers
 from tests.lab.cluster import Lab

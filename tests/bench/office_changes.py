@@ -15,8 +15,8 @@ from nasclustergui.cluster.side_effects.watch import MAX_POLL_AGE
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.secret import Secret
 from nasclustergui.local.profiles import find_profile
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.smb.plans import plan_create_share
 from nasclustergui.subsystems.share.subsystem import SHARE
 from nasclustergui.subsystems.share.users.plans import plan_add_user, plan_change_password

@@ -11,7 +11,9 @@ from itertools import count
 from PySide6.QtCore import QTimer
 
 from nasclustergui.core.objects import open_row_action_id
-from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, OpenFile, SambaAccount, ShareState, SmbSession
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, LocalUser, SambaAccount
+from nasclustergui.subsystems.share.model.sessions import OpenFile, SmbSession
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subsystem import SHARE
 from nasclustergui.ui.garbage import GarbageCollector
 from nasclustergui.ui.timers import repeating_timer

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from nasclustergui.machines.service_catalog import NFS_PORT
 from nasclustergui.subsystems.share.benchmark import commands
-from nasclustergui.subsystems.share.benchmark.model import ProtocolRates, ShareBenchmarkSettings
+from nasclustergui.subsystems.share.model.benchmark import ProtocolRates, ShareBenchmarkSettings
 from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT
 from tests.lab.backports import add_backports
 from tests.lab.cluster import Lab

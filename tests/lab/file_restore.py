@@ -8,7 +8,7 @@ from PySide6.QtTest import QTest
 
 from nasclustergui.cluster.file_server.restore.dialogs.browser import RestoreBrowser
 from nasclustergui.cluster.file_server.restore.dialogs.rows import file_key
-from nasclustergui.subsystems.share.smb.view import SharesTable
+from nasclustergui.subsystems.share.page.shares_table import SharesTable
 from nasclustergui.ui.tables.tree import Tree
 from tests.lab.app import App
 from tests.lab.cluster import Lab

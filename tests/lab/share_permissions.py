@@ -5,8 +5,8 @@ from pathlib import Path
 from random import Random
 
 from nasclustergui.console.exit_codes import Exit
+from nasclustergui.subsystems.share.model.permissions import LEVELS, Acl, AclEntry, AclKind
 from nasclustergui.subsystems.share.permissions.editing import with_entry
-from nasclustergui.subsystems.share.permissions.model import LEVELS, Acl, AclEntry, AclKind
 from tests.lab.cluster import Lab
 from tests.lab.docker_cli import CommandLine
 from tests.lab.package_source import PackageSource

@@ -8,8 +8,8 @@ from typing import Any, NamedTuple
 import pytest
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.subsystems.share.changes.model import TIMER
-from nasclustergui.subsystems.share.changes.steps import LOG_DIRECTORY
+from nasclustergui.subsystems.share.model.changes import TIMER
+from nasclustergui.subsystems.share.samba.change_log_steps import LOG_DIRECTORY
 from tests.lab.cluster import Lab
 from tests.lab.failover_cluster import holder, set_ceph_timeouts, wait_until_recovered
 from tests.lab.procs import wait_until

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from nasclustergui.local.profiles import load_profile
-from nasclustergui.subsystems.share.changes.steps import LOG_DIRECTORY
+from nasclustergui.subsystems.share.samba.change_log_steps import LOG_DIRECTORY
 from tests.lab.cluster import Lab
 from tests.lab.services.shares import SHARE
 from tests.lab.smb_cluster import run_app, set_up_team_folder, smbclient

@@ -5,7 +5,7 @@ The kernel's RBD client is a stand-in (scripts/stand_in_rbd.sh).
 
 import pytest
 
-from nasclustergui.subsystems.share.smb.model import SharePurpose
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose
 from tests.lab.cluster import Lab
 from tests.lab.failover_cluster import CEPH_LAB, create_volume_on_first_node
 from tests.lab.plain_samba import PLAIN_ROOT, PLAIN_SHARE, start_plain_samba

@@ -9,7 +9,7 @@ import pytest
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.internal_names import SNAPSHOTS
-from nasclustergui.subsystems.share.benchmark.model import ShareWorkload
+from nasclustergui.subsystems.share.model.benchmark import ShareWorkload
 from tests.lab.cluster import Lab
 from tests.lab.failover_cluster import holder, move_volume
 from tests.lab.procs import wait_until

@@ -5,7 +5,7 @@ from functools import partial
 
 import pytest
 
-from nasclustergui.subsystems.share.changes.steps import LOG_DIRECTORY, collector_command
+from nasclustergui.subsystems.share.samba.change_log_steps import LOG_DIRECTORY, collector_command
 from tests.lab import recovery
 from tests.lab.backup_commands import distant_schedules, private_file
 from tests.lab.cluster import Lab

@@ -12,7 +12,7 @@ from nasclustergui.machines.programs.model import ProgramInventory
 from nasclustergui.machines.programs.read import read_inventory
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.replicas.program import install_steps
-from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
+from nasclustergui.subsystems.share.samba.bin_cleaner import cleaner_steps
 from tests.lab.cluster import Lab
 from tests.lab.docker_cli import CommandLine
 

@@ -6,8 +6,8 @@ import shlex
 import pytest
 
 from nasclustergui.machines.programs.catalog import RECYCLE_BIN_CLEANER
-from nasclustergui.subsystems.share.model import BIN_PREPARER
-from nasclustergui.subsystems.share.smb.bin_parameters import FORMER_FILTERS
+from nasclustergui.subsystems.share.config.recycle_bins import FORMER_FILTERS
+from nasclustergui.subsystems.share.model.shares import BIN_PREPARER
 from tests.lab.cluster import Lab
 from tests.lab.deletions import DeletionTrial, Site
 from tests.lab.docker_cli import CommandLine

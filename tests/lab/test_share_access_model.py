@@ -25,19 +25,19 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, required_confirmation
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.access.grants import share_grants
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
+from nasclustergui.subsystems.share.config.accounts import AccountState, smb_groups, smb_users
+from nasclustergui.subsystems.share.model.nfs import NfsExport, Squash
+from nasclustergui.subsystems.share.model.permissions import AclEntry
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export, plan_delete_export
 from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.permissions.editing import with_entry
-from nasclustergui.subsystems.share.permissions.model import AclEntry
 from nasclustergui.subsystems.share.permissions.plans import plan_set_permissions
 from nasclustergui.subsystems.share.permissions.read import read_permissions
-from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_delete_share, plan_edit_share
 from nasclustergui.subsystems.share.subsystem import SHARE
 from nasclustergui.subsystems.share.users import plans as accounts
-from nasclustergui.subsystems.share.users.model import AccountState, smb_groups, smb_users
 from tests.lab.cluster import Lab
 from tests.lab.docker_cli import CommandLine
 from tests.lab.inside import hub_command

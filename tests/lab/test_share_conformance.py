@@ -4,7 +4,7 @@ from collections.abc import Collection
 
 import pytest
 
-from nasclustergui.subsystems.share.smb.model import SharePurpose
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose
 from tests.lab.cluster import Lab
 from tests.lab.plain_samba import PLAIN_PORT, PLAIN_ROOT, start_plain_samba
 from tests.lab.requirements import require_commands

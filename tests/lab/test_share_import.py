@@ -10,7 +10,6 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.plan import Plan, bullet_list
 from nasclustergui.subsystems.share.file_import.commands import import_directory
 from nasclustergui.subsystems.share.file_import.dialogs.import_files import ImportFilesDialog
-from nasclustergui.subsystems.share.file_import.health import import_status
 from nasclustergui.subsystems.share.file_import.stages import ImportStage, ImportStep
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.lab import share_permissions
@@ -206,7 +205,7 @@ def test_dialog_leads_from_the_source_to_the_switch(cluster: Lab, run: CommandLi
         wait_for_step(app, dialog, ImportStep.COPY)
         assert dialog.status.summary.values_by_name()["Files"].startswith("4 ")
         app.wait(
-            lambda: import_status(app.controller.state.state_of(SHARE), "projects") == "nothing-copied", "the status"
+            lambda: app.controller.state.state_of(SHARE).import_status("projects") == "nothing-copied", "the status"
         )
         run_step(app, dialog, ImportStep.COPY)
         wait_for_step(app, dialog, ImportStep.BEGIN_SWITCH)
@@ -229,7 +228,7 @@ def test_dialog_leads_from_the_source_to_the_switch(cluster: Lab, run: CommandLi
         wait_for_step(app, dialog, ImportStep.CLOSE)
         assert dialog.stage is ImportStage.FINISHED
         share = dialog.status.addresses["Windows"].text().replace("\\", "/")
-        app.wait(lambda: import_status(app.controller.state.state_of(SHARE), "projects") is None, "the status")
+        app.wait(lambda: app.controller.state.state_of(SHARE).import_status("projects") is None, "the status")
     assert run.data("share import show projects")["is_verified"]
     assert cluster.exec(1, "ls", f"{MOUNT_POINT}/projects").stdout.split() == ["changed", "kept"]
     assert old.smbclient(share, "get changed -; get kept -", user="bob") == "second\nfirst\n"

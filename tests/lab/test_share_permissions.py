@@ -12,12 +12,12 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.node_library import bundle_script
 from nasclustergui.core.resources import resource_text
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.share.model.permissions import Operation
 from nasclustergui.subsystems.share.permissions.commands import ACL_MODULES
 from nasclustergui.subsystems.share.permissions.effective_access import effective_access
-from nasclustergui.subsystems.share.permissions.model import Operation
 from nasclustergui.subsystems.share.permissions.read import read_acls, read_login
 from nasclustergui.subsystems.share.permissions.share_rules import ShareRules
-from nasclustergui.subsystems.share.permissions.storage import share_storage
+from nasclustergui.subsystems.share.storage.acl_storage import share_storage
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.lab import share_permissions as scene
 from tests.lab.cluster import Lab

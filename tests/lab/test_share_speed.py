@@ -11,7 +11,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.plan_json import from_json
 from nasclustergui.local.paths import audit_file
 from nasclustergui.subsystems.share.benchmark import commands
-from nasclustergui.subsystems.share.benchmark.model import ShareWorkload
+from nasclustergui.subsystems.share.model.benchmark import ShareWorkload
 from nasclustergui.subsystems.share.reserved import PROBE_DIRECTORY
 from tests.lab.app import App
 from tests.lab.cluster import Lab

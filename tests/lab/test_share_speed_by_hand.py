@@ -4,8 +4,8 @@ import subprocess
 
 import pytest
 
-from nasclustergui.subsystems.share.benchmark.model import ShareWorkload
 from nasclustergui.subsystems.share.benchmark.target import TEST_SHARE
+from nasclustergui.subsystems.share.model.benchmark import ShareWorkload
 from tests.lab.cluster import Lab
 from tests.lab.inside import hub_command
 from tests.lab.procs import wait_until

@@ -5,7 +5,7 @@ import pytest
 from nasclustergui.local.paths import audit_file
 from nasclustergui.subsystems.monitoring.scraping.read import PROBES_FOLDER
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
-from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.lab.app import App

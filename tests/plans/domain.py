@@ -6,14 +6,14 @@ from dataclasses import replace
 from nasclustergui.core.command import Secret
 from nasclustergui.core.plan import Plan
 from nasclustergui.machines.packages import PackageFacts, PackageManager
-from nasclustergui.subsystems.share.domain.model import (
+from nasclustergui.subsystems.share.domain.plans import plan_join_domain, plan_leave_domain, plan_update_dns
+from nasclustergui.subsystems.share.model.domain import (
     DomainController,
     DomainFacts,
     DomainJoinSpec,
     DomainLogin,
     DomainLookup,
 )
-from nasclustergui.subsystems.share.domain.plans import plan_join_domain, plan_leave_domain, plan_update_dns
 from nasclustergui.subsystems.share.setup.model import SambaFacts
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
 from tests.plans.smb_setup import FRESH, SPEC, changed

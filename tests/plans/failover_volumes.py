@@ -5,15 +5,15 @@ from dataclasses import replace
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.share.domain.model import DomainLogin
 from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
 from nasclustergui.subsystems.share.failover import move_plans, plans
-from nasclustergui.subsystems.share.failover.model import FailoverVolumeSpec
-from nasclustergui.subsystems.share.failover.reports import ScrubPhase
 from nasclustergui.subsystems.share.failover.rescue.plans import plan_end_rescue, plan_rescue
 from nasclustergui.subsystems.share.failover.scrub import plans as scrub
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.model.domain import DomainLogin
+from nasclustergui.subsystems.share.model.failover import FailoverVolumeSpec
+from nasclustergui.subsystems.share.model.failover_reports import ScrubPhase
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.smb.plans import plan_create_share
 from tests.support.failover_states import (
     ADDRESS,

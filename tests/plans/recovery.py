@@ -9,7 +9,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.gluster.quota.model import VolumeQuota
 from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.config import render_config
 from nasclustergui.subsystems.share.recovery.saved import SavedFile, parse_saved_server
 from tests.support import nfs

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.recipe import with_steps_of_chained_plans
+from nasclustergui.subsystems.share.model.move import MoveStage
 from nasclustergui.subsystems.share.move.copy_plans import plan_cancel_move, plan_delete_copy
-from nasclustergui.subsystems.share.move.model import MoveStage
 from nasclustergui.subsystems.share.move.plans import plan_move_share
 from tests.support.failover_states import HEALTHY
 from tests.support.share_moves import EXPORT, FACTS, at_stage

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.model.permissions import SPECIAL_NAMES, Acl, AclEntry, AclKind, Permissions
 from nasclustergui.subsystems.share.permissions.editing import with_mode
-from nasclustergui.subsystems.share.permissions.model import SPECIAL_NAMES, Acl, AclEntry, AclKind, Permissions
 from nasclustergui.subsystems.share.permissions.plans import plan_install_bindings, plan_set_permissions
 from tests.support.shares import MOUNT, OFFICE
 

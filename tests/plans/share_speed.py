@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.share.benchmark.model import ShareBenchmarkSettings
 from nasclustergui.subsystems.share.benchmark.plans import plan_benchmark_share
+from nasclustergui.subsystems.share.config.workloads import WorkloadProfile
+from nasclustergui.subsystems.share.model.benchmark import ShareBenchmarkSettings
 from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
-from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 from tests.support.share_speed import MEASURABLE, volume_options
 from tests.support.shares import PROFILE
 

@@ -7,24 +7,25 @@ from nasclustergui.cluster.probes.model import RoundTripSteps
 from nasclustergui.cluster.probes.plans import plan_disable_round_trips, plan_enable_round_trips
 from nasclustergui.core.command import Secret
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
+from nasclustergui.subsystems.share.config.accounts import AccountState
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node, plan_move_address
-from nasclustergui.subsystems.share.model import CtdbFlag, MountOrigin
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.volumes import MountOrigin
+from nasclustergui.subsystems.share.permissions.closing_plans import plan_close_to_others
 from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
 from nasclustergui.subsystems.share.round_trips import disable_steps, enable_steps
 from nasclustergui.subsystems.share.server.plans import plan_change_smb_server
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
 from nasclustergui.subsystems.share.smb.bin_plans import plan_empty_recycle_bins
-from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_delete_share, plan_edit_share
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.update_plans import plan_remove_stock_homes, plan_update_share
+from nasclustergui.subsystems.share.storage.snapshot_plans import plan_close_snapshots
 from nasclustergui.subsystems.share.users import plans as users
 from nasclustergui.subsystems.share.users.import_plans import plan_import_users
-from nasclustergui.subsystems.share.users.model import AccountState
 from nasclustergui.subsystems.share.users.user_list import parse_user_list
-from nasclustergui.subsystems.share.versions.plans import plan_close_snapshots
 from tests.support.shares import (
     MOUNT,
     NODE,

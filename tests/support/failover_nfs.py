@@ -6,9 +6,9 @@ from typing import Any
 
 from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsExport, VolumeServer
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.config import render_config
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, VolumeServer
 from tests.recorded.states import having
 from tests.support import cluster_scenes, failover_states, nfs
 from tests.support.nfs import with_servers

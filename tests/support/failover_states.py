@@ -6,22 +6,24 @@ from typing import Any
 
 from nasclustergui.core.profile import CephProfile, ServiceProfile
 from nasclustergui.machines.packages import PackageFacts, PackageManager
+from nasclustergui.subsystems.share.config.parameters import new_parameters
 from nasclustergui.subsystems.share.ctdb.read import CtdbAddresses
-from nasclustergui.subsystems.share.failover.facts import HolderFacts, OsdDisk, PoolFacts
-from nasclustergui.subsystems.share.failover.local_locks import LOCAL_LOCK_PARAMETERS
-from nasclustergui.subsystems.share.failover.model import (
+from nasclustergui.subsystems.share.failover.read import FailoverFacts
+from nasclustergui.subsystems.share.holders.facts import HolderFacts, OsdDisk, PoolFacts
+from nasclustergui.subsystems.share.holders.local_locks import LOCAL_LOCK_PARAMETERS
+from nasclustergui.subsystems.share.model.ctdb import PublicAddress
+from nasclustergui.subsystems.share.model.failover import (
     AgentPhase,
     PoolSpace,
     VolumeAgent,
     VolumeDefinition,
     VolumeSpace,
 )
-from nasclustergui.subsystems.share.failover.read import FailoverFacts
-from nasclustergui.subsystems.share.failover.reports import RescueReport, ScrubReport
-from nasclustergui.subsystems.share.model import MountOrigin, PoolVolume, PublicAddress, ShareState, VolumeMount
+from nasclustergui.subsystems.share.model.failover_reports import RescueReport, ScrubReport
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.volumes import MountOrigin, PoolVolume, VolumeMount
 from nasclustergui.subsystems.share.setup.model import CtdbFacts, SmbNodeFacts, SmbSetupFacts, VolumeFacts
-from nasclustergui.subsystems.share.smb.model import ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import new_parameters
 from tests.support.shares import CTDB, NODE, NODES, OFFICE, PROFILE, share, with_nodes
 
 GIB = 1 << 30

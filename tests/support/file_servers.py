@@ -12,7 +12,7 @@ from nasclustergui.subsystems.backup.model import BackupSource, BackupState
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.gluster.model import PeerState
 from nasclustergui.subsystems.scaling.model import ScalingState
-from nasclustergui.subsystems.share.model import CtdbFlag
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.recorded import ceph_states, pools
 from tests.recorded.states import having

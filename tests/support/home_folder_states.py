@@ -5,9 +5,11 @@ from typing import Any
 
 from nasclustergui.subsystems.gluster.quota.model import VolumeQuota
 from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget
-from nasclustergui.subsystems.share.model import HomeFolder, HomeFolderReport, ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import new_parameters
+from nasclustergui.subsystems.share.config.parameters import new_parameters
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import HomeFolder, HomeFolderReport
 from tests.plans.gluster import DATA, POOL
 from tests.support import failover_states
 from tests.support.shares import OFFICE, share

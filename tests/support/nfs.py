@@ -7,10 +7,10 @@ from typing import Any
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts, PackageManager
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsExport, NfsServer, NfsState, UnmanagedExport
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.config import render_config
 from nasclustergui.subsystems.share.nfs.facts import PACKAGES, NfsNodeFacts, NfsSetupFacts
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, NfsServer, NfsState, UnmanagedExport
 from tests.recorded.states import having
 from tests.support import cluster_scenes
 from tests.support.shares import NODES, OFFICE, PROFILE

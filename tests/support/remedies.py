@@ -28,6 +28,7 @@ from nasclustergui.subsystems.drbd.split_brain.plans import plan_resolve_split_b
 from nasclustergui.subsystems.drbd.sync.plans import plan_repair
 from nasclustergui.subsystems.gluster.volumes.plans.lifecycle import plan_rebalance
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
+from nasclustergui.subsystems.share.config.workloads import WorkloadProfile
 from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
 from nasclustergui.subsystems.share.failover.move_plans import plan_grow_failover_volume
 from nasclustergui.subsystems.share.move.plans import plan_move_share
@@ -35,7 +36,6 @@ from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.server.plans import plan_change_smb_server
 from nasclustergui.subsystems.share.smb.plans import plan_edit_share
 from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
-from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 from nasclustergui.subsystems.share.users.plans import plan_add_user
 from tests.plans.docker import UNLOCK_KEY
 from tests.plans.failover_volumes import LOGIN

@@ -29,7 +29,7 @@ from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.etcd.bootstrap.model import BootstrapFacts, EtcdNodeFacts, EtcdNodeSpec
 from nasclustergui.subsystems.logs.collect.model import LogCollectionState, NodeLogSetup
 from nasclustergui.subsystems.monitoring.model import MonitoringNode, MonitoringState
-from nasclustergui.subsystems.share.failover.facts import HolderFacts
+from nasclustergui.subsystems.share.holders.facts import HolderFacts
 from nasclustergui.subsystems.share.setup.model import SmbNodeFacts, SmbSetupFacts
 
 ALL_SERVICES = ServicesDescription("data", "10.0.0.100/24", swarm=True, prometheus=True, logs=True)

@@ -3,11 +3,11 @@
 from dataclasses import replace
 
 from nasclustergui.core.share_volume import FailoverShareVolume
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.move.model import MoveRecord, MoveStage, ShareLocation, with_record
+from nasclustergui.subsystems.share.model.move import MoveRecord, MoveStage, ShareLocation, with_record
+from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsExport
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.move.read import MoveFacts
 from nasclustergui.subsystems.share.nfs.config import render_config
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport
 from nasclustergui.subsystems.share.storage.conversion import convert_share
 from tests.plans.share_import import NO_IMPORT
 from tests.support import nfs

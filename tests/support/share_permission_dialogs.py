@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from PySide6.QtWidgets import QDialog, QWidget
 
 from nasclustergui.subsystems.share.adoption.dialogs import AdoptExportsDialog, AdoptShareDialog
+from nasclustergui.subsystems.share.model.permissions import AclEntry, ShareLogin, UserIdentity
 from nasclustergui.subsystems.share.permissions.dialogs import EffectiveAccessDialog, PermissionsDialog
 from nasclustergui.subsystems.share.permissions.effective_access import effective_access
-from nasclustergui.subsystems.share.permissions.model import AclEntry, ShareLogin, UserIdentity
 from nasclustergui.subsystems.share.permissions.share_rules import ShareRules
 from nasclustergui.subsystems.share.removal.dialogs import RemoveSmbDialog
 from nasclustergui.ui.dialogs.form import DialogContext

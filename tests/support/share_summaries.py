@@ -5,7 +5,8 @@ from typing import Any
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.share.model import ShareState, ShareUsage
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import ShareUsage
 from tests.support import backup_jobs, cluster_scenes
 from tests.support.shares import OFFICE, PROFILE, share
 

@@ -4,40 +4,27 @@ from dataclasses import replace
 from typing import Any
 
 from nasclustergui.core.profile import ServiceProfile
-from nasclustergui.subsystems.share.changes.model import ChangeCollector
-from nasclustergui.subsystems.share.changes.parameters import with_journal_parameters
-from nasclustergui.subsystems.share.model import (
+from nasclustergui.subsystems.share.config.change_log import with_journal_parameters
+from nasclustergui.subsystems.share.config.parameters import ALLOW_EXECUTE, new_parameters
+from nasclustergui.subsystems.share.config.share_acl import DEFAULT_SHARE_ACL
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, LocalUser, SambaAccount
+from nasclustergui.subsystems.share.model.changes import ChangeCollector
+from nasclustergui.subsystems.share.model.ctdb import Ctdb, CtdbFlag, CtdbMember, FailedCheck, PublicAddress
+from nasclustergui.subsystems.share.model.imports import FailedImport, ImportStatus, UnfinishedImport, UnrepairedImport
+from nasclustergui.subsystems.share.model.nodes import (
     AnnouncerFault,
-    Ctdb,
-    CtdbFlag,
-    CtdbMember,
-    FailedCheck,
-    FailedImport,
-    ImportStatus,
-    LocalGroup,
-    LocalUser,
-    MountOrigin,
-    NewRestriction,
-    OpenFile,
-    PoolVolume,
-    PublicAddress,
     RecycleCleaner,
     RejectedSetting,
-    SambaAccount,
     ShareDirectory,
     ShareNode,
-    ShareState,
-    ShareUsage,
-    SmbSession,
-    SmbShare,
-    UnfinishedImport,
-    UnrepairedImport,
-    VolumeMount,
 )
+from nasclustergui.subsystems.share.model.sessions import OpenFile, SmbSession
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.shares import NewRestriction, SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import ShareUsage
+from nasclustergui.subsystems.share.model.volumes import MountOrigin, PoolVolume, VolumeMount
 from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
-from nasclustergui.subsystems.share.smb.model import ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE, new_parameters
-from nasclustergui.subsystems.share.smb.share_acl import DEFAULT_SHARE_ACL
 from nasclustergui.subsystems.share.smb.updates import with_outdated_settings
 from tests.support import cluster_scenes
 

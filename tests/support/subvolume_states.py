@@ -4,11 +4,13 @@ from dataclasses import replace
 from typing import Any
 
 from nasclustergui.machines.programs.catalog import SUBVOLUME_MAINTENANCE
-from nasclustergui.subsystems.share.failover.model import Subvolume, SubvolumeQuota, SubvolumeReport, SubvolumeSnapshot
-from nasclustergui.subsystems.share.model import ShareState, ShareUsage, SmbShare
-from nasclustergui.subsystems.share.smb.model import ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import new_parameters
-from nasclustergui.subsystems.share.subvolumes.parameters import SCHEDULES
+from nasclustergui.subsystems.share.config.parameters import new_parameters
+from nasclustergui.subsystems.share.config.subvolumes import SCHEDULES
+from nasclustergui.subsystems.share.model.failover import Subvolume, SubvolumeQuota, SubvolumeReport, SubvolumeSnapshot
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import ShareUsage
 from tests.support.failover_states import GIB, HOLDER, PATH, PROJECTS, STANDBY, with_agents
 from tests.support.shares import OFFICE
 

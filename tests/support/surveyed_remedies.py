@@ -57,9 +57,9 @@ from nasclustergui.subsystems.monitoring.alerts.receivers import sync_receivers_
 from nasclustergui.subsystems.monitoring.desired import _smartd_needs, firewall_needs
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.subsystems.share.failover.desired import failover_needs
+from nasclustergui.subsystems.share.samba.bin_guard import bin_guard_needs
 from nasclustergui.subsystems.share.setup.model import SambaFacts
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
-from nasclustergui.subsystems.share.smb.bin_guard import bin_guard_needs
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.plans import add_service, consul, drbd, gluster, gluster_tls, k3s, smb_setup
 from tests.recorded import joining, power_states

@@ -20,7 +20,7 @@ from nasclustergui.ui.pages.flow import Flow
 from nasclustergui.ui.theme.states import DisplayState
 
 if TYPE_CHECKING:
-    from nasclustergui.subsystems.share.model import ShareState
+    from nasclustergui.subsystems.share.model.state import ShareState
 
 SHARE_VOLUME_ACTION = "share.create-on"
 EXPORT_VOLUME_ACTION = "share.export-on"

@@ -13,9 +13,13 @@ from nasclustergui.core.profile import NodeRole
 from nasclustergui.core.profile_validation import is_host, profile_errors
 from nasclustergui.subsystems.gluster.client_access import MAX_CLIENT_PATTERNS, address_patterns
 from nasclustergui.subsystems.gluster.names import check_volume_name
-from nasclustergui.subsystems.share.failover.validation import parse_volume_size, validate_volume_name
+from nasclustergui.subsystems.share.config.validation import (
+    refuse_internal_directory,
+    validate_directory,
+    validate_name,
+)
+from nasclustergui.subsystems.share.holders.validation import parse_volume_size, validate_volume_name
 from nasclustergui.subsystems.share.setup.validation import parse_addresses
-from nasclustergui.subsystems.share.smb.validation import refuse_internal_directory, validate_directory, validate_name
 
 MIN_MACHINES = 3
 MAX_MACHINES = 100

@@ -20,7 +20,7 @@ from nasclustergui.subsystems.etcd.bootstrap.model import BootstrapFacts
 from nasclustergui.subsystems.gluster.tls.read import TlsSurvey
 from nasclustergui.subsystems.logs.collect.model import LogCollectionState
 from nasclustergui.subsystems.monitoring.model import MonitoringState
-from nasclustergui.subsystems.share.failover.facts import PoolFacts
+from nasclustergui.subsystems.share.holders.facts import PoolFacts
 from nasclustergui.subsystems.share.setup.model import SmbSetupFacts
 
 PROFILE_DRIVER = "profile-merge"

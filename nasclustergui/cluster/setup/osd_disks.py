@@ -1,7 +1,7 @@
 """What the blank disks of a description offer to a failover volume."""
 
 from nasclustergui.machines.block_devices.model import SurveyedDevice
-from nasclustergui.subsystems.share.failover.facts import OsdDisk
+from nasclustergui.subsystems.share.holders.facts import OsdDisk
 
 # LVM and Ceph's own pool take a little. Without this, the largest volume would not fit when a setup is continued.
 _OVERHEAD_BYTES = 64 << 20

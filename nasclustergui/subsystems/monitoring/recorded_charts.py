@@ -71,11 +71,11 @@ def _trim_unknown(times: TimeArray, values: ValueArray) -> tuple[TimeArray, Valu
 def _state_class(subsystem: Subsystem[Any, Any]) -> Any:
     """Return the subsystem's state class, taken from `class Docker(Subsystem[DockerState, …])`.
 
-    A subsystem that imports lazily gives only the name of a class in its `model`.
+    A subsystem that imports lazily gives only the name of a class in its `state_module`.
     """
     state_class = get_args(vars(type(subsystem))["__orig_bases__"][0])[0]
     if isinstance(state_class, ForwardRef):
         package = type(subsystem).__module__.rpartition(".")[0]
         with suppress(ImportError, AttributeError):
-            return getattr(import_module(f"{package}.model"), state_class.__forward_arg__)
+            return getattr(import_module(f"{package}.{subsystem.state_module}"), state_class.__forward_arg__)
     return state_class

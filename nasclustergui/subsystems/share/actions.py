@@ -7,14 +7,15 @@ from typing import Any
 from nasclustergui.core.actions import RowAction, dialogs_in, unavailable_in_recordings
 from nasclustergui.core.i18n import _
 from nasclustergui.core.share_volume import VolumeFeature
-from nasclustergui.subsystems.share.access.closing import has_common_group
-from nasclustergui.subsystems.share.access.plans import plan_close_to_others
+from nasclustergui.subsystems.share.config.closing import has_common_group
+from nasclustergui.subsystems.share.config.recycle_bins import has_own_bins
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
 from nasclustergui.subsystems.share.domain.actions import membership_reason
 from nasclustergui.subsystems.share.failover.rescue.plans import plan_end_rescue, plan_rescue
 from nasclustergui.subsystems.share.failover.scrub.plans import plan_start_scrub, plan_stop_scrub
 from nasclustergui.subsystems.share.file_import.repair import plan_repair_import
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.move.copy_plans import (
     can_cancel_move,
     can_delete_copy,
@@ -23,9 +24,9 @@ from nasclustergui.subsystems.share.move.copy_plans import (
 )
 from nasclustergui.subsystems.share.nfs.columns import ExportRow
 from nasclustergui.subsystems.share.nfs.plans import plan_delete_export
+from nasclustergui.subsystems.share.permissions.closing_plans import plan_close_to_others
 from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
-from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins
 from nasclustergui.subsystems.share.smb.bin_plans import plan_empty_recycle_bins
 from nasclustergui.subsystems.share.smb.plans import plan_delete_share
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs

@@ -21,8 +21,8 @@ from nasclustergui.subsystems.share.ctdb.read import (
     read_ctdb_addresses,
     require_all_members,
 )
+from nasclustergui.subsystems.share.samba.ctdb_health import wait_until_healthy_step
 from nasclustergui.subsystems.share.setup.config import NODES_FILE, render_nodes_file
-from nasclustergui.subsystems.share.setup.steps import wait_until_healthy_step
 
 
 def read_address_steps(cluster: Cluster, change: AddressChange, job: Job) -> ChangeSteps:

@@ -5,19 +5,19 @@ from collections.abc import Collection, Iterator, Mapping
 from nasclustergui.core.i18n import _, language, summarize_names
 from nasclustergui.core.state_cache import cached_while_unchanged, comparable_fields
 from nasclustergui.core.unchanged import LastResultCache
-from nasclustergui.subsystems.share.domain.faults import name_service_fault
-from nasclustergui.subsystems.share.failover.faults import agent_fault
-from nasclustergui.subsystems.share.failover.model import FailoverVolume
-from nasclustergui.subsystems.share.model import (
-    CtdbFlag,
-    PublicAddress,
-    ShareNode,
-    ShareState,
-    SmbShare,
-    parse_smb_bool,
+from nasclustergui.subsystems.share.config.admission import (
+    nobody_admitted_reason,
+    reached_connection_limit,
+    refused_users,
 )
+from nasclustergui.subsystems.share.domain.faults import name_service_fault
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag, PublicAddress
+from nasclustergui.subsystems.share.model.failover import FailoverVolume
+from nasclustergui.subsystems.share.model.failover_faults import agent_fault
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.share_cache import cached_per_share
-from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason, reached_connection_limit, refused_users
 from nasclustergui.ui.theme.states import DisplayState
 
 Status = tuple[DisplayState, str]

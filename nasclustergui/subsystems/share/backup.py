@@ -26,24 +26,25 @@ from nasclustergui.remote.node import Node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.backup import BackupService, RestoreSteps, RestoreTarget, SavedService
 from nasclustergui.subsystems.share.announcements import steps as announcements
-from nasclustergui.subsystems.share.domain.model import DOMAIN_PACKAGES
-from nasclustergui.subsystems.share.domain.settings import computer_account, copy_obstacle, domain_id_option
+from nasclustergui.subsystems.share.config.accounts import smb_users
+from nasclustergui.subsystems.share.config.domain import computer_account, copy_obstacle, domain_id_option
 from nasclustergui.subsystems.share.domain.steps import enable_winbind_step
-from nasclustergui.subsystems.share.failover.model import DEFINITIONS
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.model.domain import DOMAIN_PACKAGES
+from nasclustergui.subsystems.share.model.failover import DEFINITIONS
+from nasclustergui.subsystems.share.model.nfs import NfsConfig
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.mounts import mount_steps, mount_unit, volume_of_mount
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
 from nasclustergui.subsystems.share.nfs.facts import read_node_facts
 from nasclustergui.subsystems.share.nfs.failover import mask_step
-from nasclustergui.subsystems.share.nfs.model import NfsConfig
 from nasclustergui.subsystems.share.nfs.setup import ganesha_install_step
 from nasclustergui.subsystems.share.recovery.later_accounts import skip_ids_steps, skip_rids_step
 from nasclustergui.subsystems.share.recovery.unix_accounts import READ_ACCOUNTS, parse_accounts, parse_former_accounts
+from nasclustergui.subsystems.share.samba.bin_cleaner import CLEANER_UNIT
 from nasclustergui.subsystems.share.setup.config import NODES_FILE
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec
 from nasclustergui.subsystems.share.setup.steps import health_step
-from nasclustergui.subsystems.share.smb.recycle_bins import CLEANER_UNIT
-from nasclustergui.subsystems.share.users.model import smb_users
 
 
 def backup_services() -> Iterator[BackupService]:

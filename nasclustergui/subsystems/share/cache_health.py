@@ -7,7 +7,9 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.share.availability import is_share_disabled
 from nasclustergui.subsystems.share.ctdb.health import show_nodes_action
-from nasclustergui.subsystems.share.model import MountOrigin, ShareNode, ShareState, VolumeMount
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.volumes import MountOrigin, VolumeMount
 from nasclustergui.subsystems.share.mounts import UNCACHED_OPTIONS
 from nasclustergui.subsystems.share.volume_options import cache_corrections
 

@@ -5,11 +5,12 @@ from math import nan
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystem import Capacity, Chart
+from nasclustergui.subsystems.share.config.parameters import size_limit
+from nasclustergui.subsystems.share.config.subvolumes import share_subvolume
 from nasclustergui.subsystems.share.failover.overview import VOLUME_CHART_ID, volume_capacities
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.size_limits.usage import USAGE_CHART_ID, limit_capacities, used_bytes
-from nasclustergui.subsystems.share.smb.parameters import size_limit
-from nasclustergui.subsystems.share.subvolumes.parameters import share_subvolume
 
 SIZE_CHART_ID = "share.size"
 SIZE_CHART_UNIT = 2**20

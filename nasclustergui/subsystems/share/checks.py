@@ -16,11 +16,12 @@ from nasclustergui.core.postcondition import PostconditionPending
 from nasclustergui.core.probes import Probe, ProbeOutcome, ProbeSite
 from nasclustergui.remote.node import Nodes
 from nasclustergui.remote.probes import probe_from_node
-from nasclustergui.subsystems.share.model import RESUME_COMMANDS, CtdbFlag, ShareState
+from nasclustergui.subsystems.share.config.accounts import AccountState
+from nasclustergui.subsystems.share.model.ctdb import RESUME_COMMANDS, CtdbFlag
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.parse.status import NodeStatus, parse_status
 from nasclustergui.subsystems.share.query import READ_TIMEOUT, query_node, read_config, read_sessions
 from nasclustergui.subsystems.share.sessions.model import file_handles
-from nasclustergui.subsystems.share.users.model import AccountState
 
 
 @dataclass(frozen=True)

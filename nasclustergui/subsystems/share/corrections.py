@@ -11,21 +11,22 @@ from nasclustergui.core.probes import FailureKind
 from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.desired import CorrectionPlanner
-from nasclustergui.subsystems.share.access.closing import is_open_to_others
 from nasclustergui.subsystems.share.cache_health import caching_mounts, volume_repair_actions
+from nasclustergui.subsystems.share.config.closing import is_open_to_others
+from nasclustergui.subsystems.share.config.workloads import STRICT_RENAME
 from nasclustergui.subsystems.share.file_import.health import unrepaired_imports
 from nasclustergui.subsystems.share.file_import.repair import plan_repair_import
 from nasclustergui.subsystems.share.guards import require_admin_node
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.directory import EVERYONE, plan_set_export_owner
 from nasclustergui.subsystems.share.nfs.endpoints import ordinary_user_probes
 from nasclustergui.subsystems.share.nfs.risks import lost_updates_notes
 from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
+from nasclustergui.subsystems.share.samba.steps import share_parameter_step
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
-from nasclustergui.subsystems.share.smb.steps import share_parameter_step
 from nasclustergui.subsystems.share.smb.update_plans import plan_remove_stock_homes, plan_update_share
-from nasclustergui.subsystems.share.tuning.profiles import STRICT_RENAME
-from nasclustergui.subsystems.share.versions.plans import plan_close_snapshots
+from nasclustergui.subsystems.share.storage.snapshot_plans import plan_close_snapshots
 from nasclustergui.subsystems.share.volume_options import cache_corrections, cache_corrections_step
 
 _PROBE_TIMEOUT = 20.0  # seconds

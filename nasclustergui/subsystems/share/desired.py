@@ -12,11 +12,11 @@ from nasclustergui.subsystems.share.changes.desired import change_log_needs
 from nasclustergui.subsystems.share.domain.dns_renewal import read_dns_renewal_needs
 from nasclustergui.subsystems.share.failover.desired import failover_needs
 from nasclustergui.subsystems.share.home_folders.desired import read_user_limit_needs
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE
 from nasclustergui.subsystems.share.permissions.plans import samba_upgrade_warning
+from nasclustergui.subsystems.share.samba.bin_guard import bin_guard_needs
 from nasclustergui.subsystems.share.setup.drop_in import read_drop_in_needs
-from nasclustergui.subsystems.share.smb.bin_guard import bin_guard_needs
 from nasclustergui.subsystems.share.subvolumes.desired import maintenance_needs
 from nasclustergui.subsystems.share.versions.desired import version_service_needs
 

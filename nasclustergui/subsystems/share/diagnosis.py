@@ -8,7 +8,7 @@ from nasclustergui.core.probes import EndpointStatus
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.domain.diagnosis import diagnose_domain
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def diagnose(

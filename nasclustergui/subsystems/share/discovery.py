@@ -24,7 +24,7 @@ from nasclustergui.machines.daemons.model import NodeDaemons
 
 if TYPE_CHECKING:
     from nasclustergui.remote.ssh.node import SshNode
-    from nasclustergui.subsystems.share.model import ShareState
+    from nasclustergui.subsystems.share.model.state import ShareState
 
 SAMBA = ClusterService("samba", "Samba", ("smbd",))
 SERVICES = (CTDB, SAMBA, NFS_GANESHA)

@@ -7,7 +7,7 @@ from nasclustergui.core.probes import Endpoint, Probe
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.share.availability import healthy_nodes, is_share_disabled, is_volume_stopped, lacks_mount
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.endpoints import nfs_endpoints
 from nasclustergui.subsystems.share.smb.endpoints import holder_access_probes, settings_probes, smb_endpoints
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.guards import config_read_error
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def events(before: ShareState, state: ShareState) -> tuple[Event, ...]:

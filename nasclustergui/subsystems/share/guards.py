@@ -4,9 +4,11 @@ from collections.abc import Sequence
 
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
-from nasclustergui.subsystems.share.failover.faults import outage_reason
-from nasclustergui.subsystems.share.failover.model import FailoverVolume
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.model.failover import FailoverVolume
+from nasclustergui.subsystems.share.model.failover_faults import outage_reason
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def require_admin_node(state: ShareState) -> ShareNode:
@@ -75,3 +77,12 @@ def sessions_read_error(state: ShareState) -> NasError | None:
 def unreadable_members_text(nodes: Sequence[str]) -> str:
     text = _("This change must reach all CTDB nodes, but these cannot be read: {nodes}.")
     return text.format(nodes=summarize_names(nodes))
+
+
+def require_registry_share(state: ShareState, name: str) -> SmbShare:
+    require_admin_node(state)  # Without one, a missing share may only be unreadable.
+    share = state.require_share(name)
+    if not share.in_registry or not any(node.name in share.nodes for node in state.clustered_nodes):
+        text = _("{name} is defined in the nodes' own Samba configuration.").format(name=share.name)
+        raise InvalidInput(text, hint=_("Change it there. Only shares in the clustered registry are changed here."))
+    return share

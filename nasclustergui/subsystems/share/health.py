@@ -10,12 +10,14 @@ from nasclustergui.subsystems.share.access.health import access_problems
 from nasclustergui.subsystems.share.announcements.health import announcement_problems
 from nasclustergui.subsystems.share.cache_health import cache_problems
 from nasclustergui.subsystems.share.changes.health import change_log_problems
+from nasclustergui.subsystems.share.config.versions import has_checked_versions
 from nasclustergui.subsystems.share.ctdb.health import OUTAGE_PROBLEM_KEY, ctdb_problems, is_takeover_possible
 from nasclustergui.subsystems.share.domain.health import membership_problems, name_service_problems
 from nasclustergui.subsystems.share.failover.health import failover_problems
-from nasclustergui.subsystems.share.failover.local_locks import local_lock_problems
 from nasclustergui.subsystems.share.file_import.health import import_problems
-from nasclustergui.subsystems.share.model import MOVE_PARAMETER, ShareState
+from nasclustergui.subsystems.share.holders.local_locks import local_lock_problems
+from nasclustergui.subsystems.share.model.shares import MOVE_PARAMETER
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
 from nasclustergui.subsystems.share.size_limits.health import full_bin_problems, size_limit_problems
 from nasclustergui.subsystems.share.smb.health import share_problems
@@ -23,7 +25,6 @@ from nasclustergui.subsystems.share.smb.prerequisites import prerequisite_proble
 from nasclustergui.subsystems.share.smb.program_health import program_problems
 from nasclustergui.subsystems.share.smb.unsafe_parameters import unsafe_parameter_problems
 from nasclustergui.subsystems.share.smb.updates import update_problems
-from nasclustergui.subsystems.share.storage.version_parameters import has_checked_versions
 from nasclustergui.subsystems.share.subvolumes.health import subvolume_problems
 from nasclustergui.subsystems.share.users.health import account_problems
 

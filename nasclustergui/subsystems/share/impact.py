@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
 from nasclustergui.subsystems.share.availability import available_nodes, takeover_candidates, takeover_fault
-from nasclustergui.subsystems.share.failover.model import AgentPhase
 from nasclustergui.subsystems.share.failover.status import is_being_mounted
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.failover import AgentPhase
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.impact import nfs_impact, nfs_takeover_effects
 from nasclustergui.subsystems.share.sessions.locks import lost_lock_effects
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text

@@ -11,16 +11,17 @@ from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystem.lifecycle import concatenate_steps
-from nasclustergui.subsystems.share.failover.faults import agent_fault
-from nasclustergui.subsystems.share.failover.model import failover_mount_point
-from nasclustergui.subsystems.share.failover.steps import with_volume_handover
 from nasclustergui.subsystems.share.file_import.lifecycle import read_import_leave_steps
+from nasclustergui.subsystems.share.holders.steps import with_volume_handover
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, ShareState
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag
+from nasclustergui.subsystems.share.model.failover import failover_mount_point
+from nasclustergui.subsystems.share.model.failover_faults import agent_fault
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
 from nasclustergui.subsystems.share.nfs.impact import pending_exports
-from nasclustergui.subsystems.share.nfs.membership import with_nfs_removal
 from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
 from nasclustergui.subsystems.share.setup.membership import join_steps, leave_steps
+from nasclustergui.subsystems.share.setup.nfs_membership import with_nfs_removal
 from nasclustergui.subsystems.share.setup.read import read_smb_facts
 
 _DISABLE = Command(("ctdb", "disable"), timeout=120.0)

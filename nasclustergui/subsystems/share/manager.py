@@ -15,13 +15,15 @@ from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
-from nasclustergui.subsystems.share.model import HomeFolderReport, NewRestriction, ShareState
-from nasclustergui.subsystems.share.nfs.model import NfsState
+from nasclustergui.subsystems.share.config.parameters import user_limit
+from nasclustergui.subsystems.share.model.nfs import NfsState
+from nasclustergui.subsystems.share.model.shares import NewRestriction
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import HomeFolderReport
 from nasclustergui.subsystems.share.nfs.read import read_nfs
 from nasclustergui.subsystems.share.query import POLL_TIMEOUT, READ_TIMEOUT
 from nasclustergui.subsystems.share.read import SambaReader
 from nasclustergui.subsystems.share.size_limits.read import read_usage
-from nasclustergui.subsystems.share.smb.parameters import user_limit
 from nasclustergui.subsystems.share.smb.restrictions import find_new_restrictions
 from nasclustergui.subsystems.share.smb.updates import with_outdated_settings
 from nasclustergui.subsystems.share.subvolumes.read import SubvolumeReader
@@ -32,7 +34,7 @@ if TYPE_CHECKING:
 
 class ShareManager(Manager[ShareState]):
     check_table = CheckTable(
-        "nasclustergui.subsystems.share", "checks", "benchmark.checks", "permissions.checks", "failover.checks"
+        "nasclustergui.subsystems.share", "checks", "benchmark.checks", "permissions.checks", "holders.checks"
     )
 
     def __init__(self, cluster: Cluster) -> None:
@@ -152,11 +154,11 @@ class ShareManager(Manager[ShareState]):
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         from nasclustergui.subsystems.share.announcements.read import read_announcer_facts
-        from nasclustergui.subsystems.share.domain.model import DomainFacts
         from nasclustergui.subsystems.share.domain.read import read_domain_facts
         from nasclustergui.subsystems.share.failover.read import FailoverFacts, read_failover_facts
         from nasclustergui.subsystems.share.file_import.model import ImportFacts
         from nasclustergui.subsystems.share.file_import.read import read_import_facts
+        from nasclustergui.subsystems.share.model.domain import DomainFacts
         from nasclustergui.subsystems.share.move.read import MoveFacts
 
         return {

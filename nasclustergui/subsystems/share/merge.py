@@ -4,15 +4,10 @@ import posixpath
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from nasclustergui.subsystems.share.model import (
-    Ctdb,
-    CtdbFlag,
-    PublicAddress,
-    ShareNode,
-    ShareState,
-    SmbShare,
-    parse_smb_bool,
-)
+from nasclustergui.subsystems.share.model.ctdb import Ctdb, CtdbFlag, PublicAddress
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.parse.config import NodeConfig
 from nasclustergui.subsystems.share.parse.status import NodeStatus
 

@@ -12,7 +12,7 @@ from nasclustergui.core.share_volume import GLUSTER_ROOT, GlusterShareVolume
 from nasclustergui.machines.files import with_replace_file
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
-from nasclustergui.subsystems.share.model import ShareNode
+from nasclustergui.subsystems.share.model.nodes import ShareNode
 
 
 class CacheOption(NamedTuple):

@@ -23,12 +23,12 @@ from nasclustergui.subsystems.share.availability import (
     share_failure_reason,
     share_status,
 )
+from nasclustergui.subsystems.share.config.accounts import ClusterAccount, ShareIndex, smb_groups, smb_users
 from nasclustergui.subsystems.share.failover.overview import volume_objects
 from nasclustergui.subsystems.share.guards import accounts_read_error, config_read_error
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.columns import export_rows
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers
-from nasclustergui.subsystems.share.users.model import ClusterAccount, ShareIndex, smb_groups, smb_users
 from nasclustergui.subsystems.share.users.status import account_status
 from nasclustergui.ui.theme.states import DisplayState
 

@@ -6,8 +6,9 @@ from typing import NamedTuple
 from nasclustergui.core.share_volume import ShareVolume
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.share.availability import healthy_nodes, is_share_disabled, node_status, share_status
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.nfs.model import NfsExport
+from nasclustergui.subsystems.share.model.nfs import NfsExport
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.storage.lookup import storage_of
 from nasclustergui.ui.theme.states import DisplayState
 

@@ -16,7 +16,8 @@ from nasclustergui.subsystems.share.availability import (
 )
 from nasclustergui.subsystems.share.failover.overview import volume_capacities
 from nasclustergui.subsystems.share.health import problems
-from nasclustergui.subsystems.share.model import CtdbFlag, ShareState
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.size_limits.usage import limit_capacities
 from nasclustergui.subsystems.share.texts import session_count_text
 from nasclustergui.ui.theme.states import DisplayState

@@ -12,8 +12,8 @@ from nasclustergui.machines.shutdown_hooks import shutdown_hook_step
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystem.power import PowerStage, PowerTask
 from nasclustergui.subsystems.share.checks import CtdbHasStarted
-from nasclustergui.subsystems.share.failover.model import agent_unit
-from nasclustergui.subsystems.share.model import DRIVER, ShareState
+from nasclustergui.subsystems.share.model.failover import agent_unit
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
 from nasclustergui.subsystems.share.nfs.config import GRACE_SECONDS
 
 _UNITS = tuple(f"{name}.service" for name in ("ctdb", "nfs-ganesha", "nfs-server", "smbd", "smb"))

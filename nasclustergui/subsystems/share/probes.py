@@ -7,7 +7,8 @@ from typing import NamedTuple
 
 from nasclustergui.core.ip_addresses import join_host_port
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _MANY_DIRECTORIES = 20
 _RELAXED_INTERVAL = 60.0

@@ -14,7 +14,8 @@ from nasclustergui.core.node_library import bundle_script
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.scripts import run_revised_script, unexpected_output_error
 from nasclustergui.remote.node import Node
-from nasclustergui.subsystems.share.model import Ctdb, SmbSession
+from nasclustergui.subsystems.share.model.ctdb import Ctdb
+from nasclustergui.subsystems.share.model.sessions import SmbSession
 from nasclustergui.subsystems.share.parse.config import NodeConfig, parse_config
 from nasclustergui.subsystems.share.parse.failure import failure_text
 from nasclustergui.subsystems.share.parse.sessions import parse_sessions

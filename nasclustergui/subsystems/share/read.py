@@ -11,9 +11,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import Profile
 from nasclustergui.remote.node import Nodes
-from nasclustergui.subsystems.share.failover.model import VolumeAgent
 from nasclustergui.subsystems.share.merge import NodeReport, build_state
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.failover import VolumeAgent
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.parse.config import parse_config
 from nasclustergui.subsystems.share.parse.status import NodeStatus, parse_status
 from nasclustergui.subsystems.share.query import Part, query_node

@@ -11,12 +11,13 @@ from nasclustergui.core.share_volume import GLUSTER_ROOT
 from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.availability import is_share_disabled
-from nasclustergui.subsystems.share.failover.model import agent_unit, failover_mount_point
+from nasclustergui.subsystems.share.config.admission import nobody_admitted_reason, reached_connection_limit
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.model.failover import agent_unit, failover_mount_point
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.mounts import mount_unit
 from nasclustergui.subsystems.share.nfs.impact import nfs_boot_effects
-from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason, reached_connection_limit
 
 _EARLIER_SCRIPT_DIGESTS = ("2e4d40b1b95ff959",)
 

@@ -18,20 +18,20 @@ from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.rebuild import RebuildSteps, RebuildTarget, rebuild_obstacle
 from nasclustergui.subsystems.share.announcements.steps import member_announcer_steps
-from nasclustergui.subsystems.share.domain.settings import copy_obstacle
-from nasclustergui.subsystems.share.failover.facts import PACKAGES as FAILOVER_PACKAGES
-from nasclustergui.subsystems.share.failover.steps import failover_member_steps
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.config.accounts import smb_users
+from nasclustergui.subsystems.share.config.domain import copy_obstacle
+from nasclustergui.subsystems.share.holders.facts import PACKAGES as FAILOVER_PACKAGES
+from nasclustergui.subsystems.share.holders.steps import failover_member_steps
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point
-from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
+from nasclustergui.subsystems.share.samba.account_steps import copy_accounts_steps
 from nasclustergui.subsystems.share.setup import steps
 from nasclustergui.subsystems.share.setup.domain import new_member_steps
 from nasclustergui.subsystems.share.setup.member_config import MemberConfig, read_member_config
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
+from nasclustergui.subsystems.share.setup.nfs_membership import nfs_join_steps
 from nasclustergui.subsystems.share.setup.plans import member_cleaner_steps, member_mount_steps
 from nasclustergui.subsystems.share.setup.read import read_smb_facts
-from nasclustergui.subsystems.share.users.model import smb_users
-from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
 
 _MOUNT = 'mkdir -p "$1" && { mountpoint -q "$1" || mount "$1"; }'
 

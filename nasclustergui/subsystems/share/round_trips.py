@@ -12,13 +12,14 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.mounts import volume_root
 from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
 from nasclustergui.subsystems.share.nfs.steps import config_step
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, PROBE_DIRECTORY, probe_share_name
-from nasclustergui.subsystems.share.smb import round_trips as smb
+from nasclustergui.subsystems.share.samba import round_trip_steps as smb
 from nasclustergui.subsystems.share.smb.endpoints import login_obstacle
 
 _PREPARED_ROOTS = 'directory=$1; shift; for root; do [ ! -d "$root/$directory" ] || echo "$root"; done'

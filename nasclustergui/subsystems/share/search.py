@@ -9,7 +9,7 @@ from nasclustergui.core.objects import (
 )
 from nasclustergui.core.search import SearchItem, SearchKind
 from nasclustergui.subsystems.share.actions import row_actions
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.users.search import people_search_items
 
 _TAB_KEYWORDS = {"sessions": "smb clients connected smbstatus", "files": "smb open locks locked"}

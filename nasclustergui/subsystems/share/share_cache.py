@@ -5,7 +5,8 @@ from functools import wraps
 
 from nasclustergui.core.i18n import language
 from nasclustergui.core.unchanged import LastResultCache
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def cached_per_share[T](derive: Callable[[ShareState, SmbShare], T]) -> Callable[[ShareState, SmbShare], T]:

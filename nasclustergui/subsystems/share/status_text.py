@@ -12,7 +12,7 @@ from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.subsystems.share.availability import node_names
 from nasclustergui.subsystems.share.ctdb.columns import node_columns, node_json
 from nasclustergui.subsystems.share.guards import config_read_error
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.columns import export_rows, export_table
 from nasclustergui.subsystems.share.nfs.status_text import nfs_json
 from nasclustergui.subsystems.share.objects import SAMBA_PATH

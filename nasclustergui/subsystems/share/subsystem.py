@@ -9,12 +9,13 @@ from nasclustergui.subsystem import Cluster, Subsystem, lazy_hook
 
 if TYPE_CHECKING:
     from nasclustergui.subsystems.share.manager import ShareManager
-    from nasclustergui.subsystems.share.model import ShareState
+    from nasclustergui.subsystems.share.model.state import ShareState
 
 
 class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     id = "share"
     name = "SMB/NFS"
+    state_module = "model.state"
     power_tasks = lazy_hook("power")
     start_postconditions = lazy_hook("power")
     node_shutdown_steps = lazy_hook("power")

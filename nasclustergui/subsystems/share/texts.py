@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.text import printable
-from nasclustergui.subsystems.share.model import OpenFile, SmbSession
+from nasclustergui.subsystems.share.model.sessions import OpenFile, SmbSession
 
 
 def share_count_text(count: int) -> str:

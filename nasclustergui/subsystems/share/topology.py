@@ -8,7 +8,8 @@ from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
 from nasclustergui.subsystems.share.availability import displayed_node_status, node_names, takeover_candidates
 from nasclustergui.subsystems.share.failover.overview import volume_rows
-from nasclustergui.subsystems.share.model import PublicAddress, ShareState
+from nasclustergui.subsystems.share.model.ctdb import PublicAddress
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.topology import nfs_row
 from nasclustergui.subsystems.share.texts import session_count_text, share_count_text
 from nasclustergui.ui.theme.states import DisplayState

@@ -11,7 +11,8 @@ from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.model import PoolVolume, ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.volumes import PoolVolume
 
 DEAD_PEER_SECONDS = 7
 # Bricks keep a dead node's locks, and clients wait for its bricks, until the TCP connection times out. Unlike with

@@ -8,7 +8,7 @@ from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.share_volume import GlusterShareVolume
 from nasclustergui.subsystems.share.access.consequences import access_consequences
 from nasclustergui.subsystems.share.access.prediction import with_volume_options
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.consequences import clients_text
 
 _MAX_NAMES = 10

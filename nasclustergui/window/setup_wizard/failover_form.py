@@ -13,9 +13,9 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.model import DiskSurvey
-from nasclustergui.subsystems.share.failover.consequences import backup_consequence
-from nasclustergui.subsystems.share.failover.facts import OsdDisk, PoolFacts
-from nasclustergui.subsystems.share.failover.validation import parse_volume_size, require_room
+from nasclustergui.subsystems.share.holders.consequences import backup_consequence
+from nasclustergui.subsystems.share.holders.facts import OsdDisk, PoolFacts
+from nasclustergui.subsystems.share.holders.validation import parse_volume_size, require_room
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.fields import side_by_side
 from nasclustergui.ui.widgets.parts import Banner, Field, Label, col

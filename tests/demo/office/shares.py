@@ -7,10 +7,10 @@ from nasclustergui.cluster.file_server.protection.read import read_protection_fa
 from nasclustergui.core.job import Job
 from nasclustergui.machines.usage.recording import record_usage
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.share.changes.model import ChangeQuery
 from nasclustergui.subsystems.share.changes.read import read_changes
 from nasclustergui.subsystems.share.changes.recording import record_changes
-from nasclustergui.subsystems.share.failover.model import failover_mount_point
+from nasclustergui.subsystems.share.model.changes import ChangeQuery
+from nasclustergui.subsystems.share.model.failover import failover_mount_point
 from nasclustergui.subsystems.share.subsystem import SHARE
 from nasclustergui.subsystems.share.usage.read import scan_on_holder
 from tests.demo.office.names import FAST, FAST_SHARE, PROJECTS

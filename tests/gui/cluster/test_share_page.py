@@ -18,8 +18,9 @@ from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.forecast import Trend
 from nasclustergui.core.objects import smb_share_path
 from nasclustergui.core.units import format_size
-from nasclustergui.subsystems.share.changes.model import Change, ChangeKind, ChangeList
-from nasclustergui.subsystems.share.model import ImportStatus, ShareState, UnfinishedImport
+from nasclustergui.subsystems.share.model.changes import Change, ChangeKind, ChangeList
+from nasclustergui.subsystems.share.model.imports import ImportStatus, UnfinishedImport
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.page.page import SharesPage
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import JobRunner

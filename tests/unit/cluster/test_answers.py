@@ -14,7 +14,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.probes import PROBES_UNAVAILABLE, ProbeLevel
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.gluster.model import MissingChanges, VolumeType
-from nasclustergui.subsystems.share.users.model import id_reservation
+from nasclustergui.subsystems.share.config.accounts import id_reservation
 from tests.recorded import ceph_states, pools
 from tests.recorded.states import having
 from tests.recorded.troubles import troubles

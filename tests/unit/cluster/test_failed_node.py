@@ -12,7 +12,7 @@ from nasclustergui.cluster.verdict import compute_verdict, find_problems
 from nasclustergui.core.events import Severity
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.subsystems.share.availability import share_status
-from nasclustergui.subsystems.share.model import CtdbFlag
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag
 from nasclustergui.subsystems.share.overview import overview_tiles
 from tests.recorded.states import having
 from tests.support import shares

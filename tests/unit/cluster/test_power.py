@@ -23,7 +23,7 @@ from nasclustergui.machines.daemons.model import Daemon
 from nasclustergui.machines.ups import NutState, UpsReading, parse_nut
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.subsystems.share.checks import CtdbHasStarted
-from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, CtdbMember
+from nasclustergui.subsystems.share.model.ctdb import Ctdb, CtdbFlag, CtdbMember
 from nasclustergui.subsystems.share.parse.status import NodeStatus
 from tests.recorded.discovery_problems import running
 from tests.recorded.power_states import (

@@ -25,8 +25,9 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.usage.quota_sizes import QuotaSize
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
-from nasclustergui.subsystems.share.failover.model import SubvolumeQuota
-from nasclustergui.subsystems.share.model import PoolVolume, ShareState
+from nasclustergui.subsystems.share.model.failover import SubvolumeQuota
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.volumes import PoolVolume
 from nasclustergui.subsystems.share.subsystem import SHARE
 from nasclustergui.ui.tables.columns import build_text_rows
 from tests.support import failover_states, home_folder_states, subvolume_states

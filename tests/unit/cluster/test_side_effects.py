@@ -24,8 +24,8 @@ from nasclustergui.session.probes.endpoints import have_same_lasting_probes
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.gluster.model import QuotaEnforcement
 from nasclustergui.subsystems.share.endpoints import endpoints
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.smb.plans import plan_create_share
 from nasclustergui.subsystems.share.users.plans import plan_add_user
 from tests.support import cluster_scenes, shares

@@ -10,7 +10,8 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Risk
 from nasclustergui.session.desired.needs import plan_needs
-from nasclustergui.subsystems.share.model import CtdbFlag, ShareState
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.plans.update import NEED
 from tests.support.shares import OFFICE, share, with_caching_mounts, with_flag, with_former_file_modes

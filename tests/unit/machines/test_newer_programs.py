@@ -55,15 +55,15 @@ from nasclustergui.subsystems.monitoring.scraping.smartd import smartd_steps
 from nasclustergui.subsystems.scaling import drift as scaling_drift
 from nasclustergui.subsystems.scaling import plans as scaling
 from nasclustergui.subsystems.share.announcements.steps import setup_steps as announcement_steps
-from nasclustergui.subsystems.share.changes.steps import change_log_steps
 from nasclustergui.subsystems.share.domain.dns_renewal import dns_renewal_steps
 from nasclustergui.subsystems.share.failover.rescue.plans import plan_rescue
-from nasclustergui.subsystems.share.failover.steps import agent_installation_steps
 from nasclustergui.subsystems.share.file_import.plans import plan_create_import
 from nasclustergui.subsystems.share.file_import.read import read_import_facts
+from nasclustergui.subsystems.share.holders.steps import agent_installation_steps
 from nasclustergui.subsystems.share.home_folders.steps import installation_steps as user_limit_steps
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
-from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
+from nasclustergui.subsystems.share.samba.bin_cleaner import cleaner_steps
+from nasclustergui.subsystems.share.samba.change_log_steps import change_log_steps
 from nasclustergui.subsystems.share.subvolumes.steps import installation_steps
 from nasclustergui.subsystems.share.versions.steps import version_service_steps
 from tests.plans import share_import

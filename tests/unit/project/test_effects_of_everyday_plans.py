@@ -11,10 +11,10 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.plan_json import parse_plan, plan_data
 from nasclustergui.session.desired.scope import with_closing_notice
-from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.config.accounts import AccountState
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from nasclustergui.subsystems.share.users import plans as users
-from nasclustergui.subsystems.share.users.model import AccountState
 from tests.support.shares import OFFICE
 
 # The beginnings of the titles, by the module of tests/plans that has examples of them

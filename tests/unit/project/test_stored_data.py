@@ -51,7 +51,7 @@ from nasclustergui.subsystems.monitoring.grafana.model import GrafanaSpec
 from nasclustergui.subsystems.monitoring.model import Acknowledgement, AlertRule, MonitoringState, Receivers, Silence
 from nasclustergui.subsystems.scaling.model import ScalingPause, ScalingPolicy, ScalingState
 from nasclustergui.subsystems.share.file_import.model import FileImport, ImportFinding
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 
 RECORDED = Path(__file__).parents[2] / "recorded"
 RELEASE = RECORDED / "release_f3df4f8d"

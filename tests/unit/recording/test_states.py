@@ -25,7 +25,9 @@ from nasclustergui.subsystem import Manager
 from nasclustergui.subsystems.gluster.manager import GlusterManager
 from nasclustergui.subsystems.gluster.model import GlusterState
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import OpenFile, ShareState, ShareUsage, SmbSession
+from nasclustergui.subsystems.share.model.sessions import OpenFile, SmbSession
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import ShareUsage
 from tests.recorded.troubles import troubles
 from tests.support import failover_states
 

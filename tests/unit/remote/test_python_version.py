@@ -15,7 +15,7 @@ from nasclustergui.remote.python_version import SYSTEM_PYTHON, PythonTooOld, req
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.backup.commands import read_command
 from nasclustergui.subsystems.backup.steps import runner_steps
-from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
+from nasclustergui.subsystems.share.samba.bin_cleaner import cleaner_steps
 from tests.bench.local_sshd import SSHD, LocalSshd, local_sshd
 from tests.support.platforms import needs_login_shell
 

@@ -21,7 +21,8 @@ from nasclustergui.session.probes import prober as prober_module
 from nasclustergui.session.probes import vantage_points
 from nasclustergui.subsystems.share import read as share_read
 from nasclustergui.subsystems.share.guards import sessions_read_error
-from nasclustergui.subsystems.share.model import OpenFile, ShareState, SmbSession
+from nasclustergui.subsystems.share.model.sessions import OpenFile, SmbSession
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions import read as session_read
 from tests.support import large_clusters
 from tests.support.shares import OFFICE, PROFILE, share

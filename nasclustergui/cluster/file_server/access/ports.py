@@ -19,7 +19,7 @@ from nasclustergui.subsystems.ceph.safeguards.port_filter import guarded_hosts
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
-from nasclustergui.subsystems.share.smb.parameters import ENCRYPTION, is_required
+from nasclustergui.subsystems.share.config.parameters import ENCRYPTION, is_required
 from nasclustergui.subsystems.share.subsystem import SHARE
 
 _PUBLIC_DAEMONS = ("rpcbind", "rpc.statd", "nmbd", "wsdd", "wsdd2", "avahi-daemon")

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.backup.model import JobStatus
 from nasclustergui.subsystems.backup.subsystem import BACKUP
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
-from nasclustergui.subsystems.share.failover.model import failover_mount_point
+from nasclustergui.subsystems.share.model.failover import failover_mount_point
 from nasclustergui.subsystems.share.subsystem import SHARE
 
 

@@ -29,8 +29,8 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.topology import layout_text
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
-from nasclustergui.subsystems.share.failover.model import FailoverVolume
 from nasclustergui.subsystems.share.failover.scrub.texts import brief_scrub_text, scrub_summary
+from nasclustergui.subsystems.share.model.failover import FailoverVolume
 from nasclustergui.subsystems.share.subsystem import SHARE
 
 _SUBSYSTEMS = (GLUSTER, SHARE, BACKUP, CEPH, DRBD, DOCKER, K3S)

@@ -8,7 +8,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.backup.model import BackupJob, BackupSource, BackupState
 from nasclustergui.subsystems.gluster.snapshots.boot_mounts import SharedUuidMounts, with_mount_corrections
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def share_sources(shares: ShareState) -> list[BackupSource]:

@@ -13,11 +13,11 @@ from nasclustergui.machines.scripts import parse_tagged_lines, require_tagged_li
 from nasclustergui.remote.node import Node, Nodes, run_checked
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.backup.commands import REPOSITORY_TIMEOUT, RUNNER
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.config.accounts import account_nodes
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.recovery.owners import owner_steps
 from nasclustergui.subsystems.share.recovery.saved import SavedFile, SavedServer, parse_saved_server
 from nasclustergui.subsystems.share.recovery.unix_accounts import READ_ACCOUNTS, parse_accounts
-from nasclustergui.subsystems.share.users.model import account_nodes
 
 ACCOUNT_FILES = (SavedFile.USERS, SavedFile.GROUPS, SavedFile.PASSWORDS, SavedFile.REGISTRY, SavedFile.SMB_CONF)
 

@@ -11,10 +11,11 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import without_repeats
 from nasclustergui.subsystems.backup.model import is_future
-from nasclustergui.subsystems.share.failover.model import FailoverVolume
 from nasclustergui.subsystems.share.guards import require_mounted_volume
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.nfs.model import NfsExport
+from nasclustergui.subsystems.share.model.failover import FailoverVolume
+from nasclustergui.subsystems.share.model.nfs import NfsExport
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.storage.failover import FailoverStorage
 
 

@@ -13,7 +13,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
-from nasclustergui.subsystems.share.permissions.model import Acl
+from nasclustergui.subsystems.share.model.permissions import Acl
 
 SAFETY_SNAPSHOT_LABEL = "before-restore"  # Starts the name of the snapshot that precedes overwriting
 

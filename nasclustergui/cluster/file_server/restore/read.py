@@ -70,9 +70,10 @@ from nasclustergui.subsystems.gluster.snapshots.plans import plan_activate
 from nasclustergui.subsystems.gluster.snapshots.plans.precaution import SnapshotTarget
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.move.model import former_location
-from nasclustergui.subsystems.share.nfs.model import NfsExport
+from nasclustergui.subsystems.share.model.move import former_location
+from nasclustergui.subsystems.share.model.nfs import NfsExport
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
 from nasclustergui.subsystems.share.permissions.gains import directory_gains
 from nasclustergui.subsystems.share.subsystem import SHARE

@@ -8,8 +8,8 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
-from nasclustergui.subsystems.share.failover.model import FailoverVolume
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.failover import FailoverVolume
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subvolumes.steps import preparation_steps, snapshot_step
 
 

@@ -20,10 +20,10 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.backup.actions import DRILL_ACTION, RUN_ACTION, SHEET_ACTION
 from nasclustergui.subsystems.backup.health import CREATE_ACTION
-from nasclustergui.subsystems.share.changes.model import ChangeList
-from nasclustergui.subsystems.share.changes.parameters import has_change_log
-from nasclustergui.subsystems.share.file_import.health import import_status
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.config.change_log import has_change_log
+from nasclustergui.subsystems.share.model.changes import ChangeList
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions.view import ShareFilesTable
 from nasclustergui.subsystems.share.smb.connect import connection_texts, server_names
 from nasclustergui.ui.jobs.background_reader import LatestQuery
@@ -117,13 +117,13 @@ class ImportCard(ShareCard):
         super().__init__(source, name, _("Import"), Label(texts.import_remark(), "body", "text_secondary", wrap=True))
 
     def lines(self, state: ShareState, share: SmbShare) -> Sequence[texts.Line]:
-        return texts.import_lines(import_status(state, share.name))
+        return texts.import_lines(state.import_status(share.name))
 
     def card_actions(self, state: ShareState, share: SmbShare) -> Sequence[CardAction]:
         return [self.share_action("import-files", _("Continue the import…"))]
 
     def update_widgets(self, state: ShareState, share: SmbShare, *, is_stale: bool) -> None:
-        self.is_relevant = import_status(state, share.name) is not None
+        self.is_relevant = state.import_status(share.name) is not None
 
 
 class SpaceCard(ShareCard):

@@ -29,12 +29,13 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.backup.subsystem import BACKUP
 from nasclustergui.subsystems.backup.texts import unread_nodes_text
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
-from nasclustergui.subsystems.share.changes.model import ChangeList
 from nasclustergui.subsystems.share.changes.texts import incomplete_text
-from nasclustergui.subsystems.share.file_import.health import import_status
 from nasclustergui.subsystems.share.guards import config_read_error, sessions_read_error
 from nasclustergui.subsystems.share.home_folders.usage import homes_in
-from nasclustergui.subsystems.share.model import ImportStatus, ShareState, SmbShare
+from nasclustergui.subsystems.share.model.changes import ChangeList
+from nasclustergui.subsystems.share.model.imports import ImportStatus
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions.model import file_handles_in
 from nasclustergui.subsystems.share.smb.columns import columns_with_figures
 from nasclustergui.subsystems.share.smb.connect import connection_texts, server_names
@@ -90,7 +91,7 @@ def _read(
             protections.get(share.name),
             are_snapshots_known(state, share, facts),
             slow_folder(share, sizes),
-            import_status(shares, share.name),
+            shares.import_status(share.name),
         )
         for share in selected
     ]

@@ -5,7 +5,8 @@ from nasclustergui.core.access.model import Rights
 from nasclustergui.core.access.texts import principal_text
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.access.grants import direct_grants
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def share_people(state: ShareState, share: SmbShare) -> SharePeople:

@@ -6,7 +6,7 @@ from nasclustergui.cluster.file_server.shares.space import share_folder
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
-from nasclustergui.subsystems.share.model import SmbShare
+from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.subsystem import SHARE
 
 

@@ -25,12 +25,13 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.usage.quota_sizes import QuotaSize, counts_directories, read_quota_sizes
 from nasclustergui.subsystems.monitoring.report.sections import volume_used_query
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
-from nasclustergui.subsystems.share.changes.model import ChangeKind, ChangeList, ChangeQuery
-from nasclustergui.subsystems.share.changes.parameters import has_change_log
 from nasclustergui.subsystems.share.changes.read import read_changes
 from nasclustergui.subsystems.share.charts import SIZE_CHART_ID, SIZE_CHART_UNIT, polled_size
-from nasclustergui.subsystems.share.failover.model import failover_volume_id
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.config.change_log import has_change_log
+from nasclustergui.subsystems.share.model.changes import ChangeKind, ChangeList, ChangeQuery
+from nasclustergui.subsystems.share.model.failover import failover_volume_id
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subsystem import SHARE
 
 DirectoriesByVolume = Mapping[str, Sequence[str]]  # Normalized

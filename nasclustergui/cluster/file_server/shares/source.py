@@ -28,11 +28,11 @@ from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.backup.subsystem import BACKUP
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
-from nasclustergui.subsystems.share.model import SmbShare
+from nasclustergui.subsystems.share.config.accounts import account_inputs
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.page.shares_table import SharesTable
 from nasclustergui.subsystems.share.smb.columns import ShareFigures
-from nasclustergui.subsystems.share.smb.view import SharesTable
 from nasclustergui.subsystems.share.subsystem import SHARE
-from nasclustergui.subsystems.share.users.model import account_inputs
 from nasclustergui.ui.jobs.background_reader import BackgroundReader, LatestQuery
 from nasclustergui.ui.jobs.runner import JobRunner
 

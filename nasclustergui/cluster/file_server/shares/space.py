@@ -23,9 +23,10 @@ from nasclustergui.subsystem import Capacity
 from nasclustergui.subsystems.backup.model import BackupSource
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.share.charts import polled_size
+from nasclustergui.subsystems.share.config.parameters import size_limit
 from nasclustergui.subsystems.share.failover.overview import volume_capacities
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.parameters import size_limit
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subsystem import SHARE
 
 DAY = 86400

@@ -20,17 +20,18 @@ from nasclustergui.core.forecast import FULL_SOON_SECONDS, Forecast
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import exact_time, format_count, format_duration, format_percent, format_size, short_time
-from nasclustergui.subsystems.share.changes.model import ChangeList
-from nasclustergui.subsystems.share.changes.parameters import has_change_log, logs_to_journal
 from nasclustergui.subsystems.share.changes.texts import change_path_text, incomplete_text, limits_text
-from nasclustergui.subsystems.share.file_import.health import import_status_text
+from nasclustergui.subsystems.share.config.change_log import has_change_log, logs_to_journal
+from nasclustergui.subsystems.share.config.parameters import user_limit
 from nasclustergui.subsystems.share.guards import sessions_read_error
 from nasclustergui.subsystems.share.home_folders.usage import home_usage_text, homes_in
-from nasclustergui.subsystems.share.model import ImportStatus, ShareState, SmbShare
+from nasclustergui.subsystems.share.model.changes import ChangeList
+from nasclustergui.subsystems.share.model.imports import ImportStatus, import_status_text
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions.model import file_handles_in
 from nasclustergui.subsystems.share.size_limits.usage import NEARLY_FULL_PERCENT
 from nasclustergui.subsystems.share.smb.columns import users_text
-from nasclustergui.subsystems.share.smb.parameters import user_limit
 from nasclustergui.ui.theme.states import DisplayState
 
 Line = tuple[str, str, str]  # A name, its value, and "warn" or ""

@@ -7,8 +7,8 @@ from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import format_size
-from nasclustergui.subsystems.share.failover.consequences import recommended_memory
-from nasclustergui.subsystems.share.failover.facts import HolderFacts
+from nasclustergui.subsystems.share.holders.consequences import recommended_memory
+from nasclustergui.subsystems.share.holders.facts import HolderFacts
 
 
 def check_holder(description: ClusterDescription, machine: MachineSurvey) -> Iterator[CheckResult]:

@@ -9,11 +9,11 @@ from nasclustergui.cluster.setup.steps.ceph import new_osd_devices
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.share.failover.facts import PACKAGES
-from nasclustergui.subsystems.share.failover.model import FailoverVolumeSpec
 from nasclustergui.subsystems.share.failover.plans import failover_volume_steps
 from nasclustergui.subsystems.share.failover.read import FailoverFacts
-from nasclustergui.subsystems.share.failover.validation import MIN_SIZE, parse_volume_size
+from nasclustergui.subsystems.share.holders.facts import PACKAGES
+from nasclustergui.subsystems.share.holders.validation import MIN_SIZE, parse_volume_size
+from nasclustergui.subsystems.share.model.failover import FailoverVolumeSpec
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbSetupFacts
 from nasclustergui.subsystems.share.setup.plans import smb_setup_steps
 

@@ -9,10 +9,10 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.share_spec import SUGGESTED_RECYCLE_DAYS, SharePurpose
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.setup.model import SmbSetupFacts
 from nasclustergui.subsystems.share.setup.prediction import state_after_setup
-from nasclustergui.subsystems.share.smb.model import SUGGESTED_RECYCLE_DAYS, SharePurpose
 from nasclustergui.subsystems.share.smb.plans import plan_create_share
 from nasclustergui.subsystems.share.smb.presets import preset_spec
 

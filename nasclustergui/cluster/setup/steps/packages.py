@@ -11,7 +11,7 @@ from nasclustergui.machines.block_devices.steps import missing_packages as missi
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.service_catalog import CEPH, DOCKER, GLUSTERFS, HAPROXY, KEEPALIVED
 from nasclustergui.subsystems.etcd.bootstrap.model import required_packages as etcd_packages
-from nasclustergui.subsystems.share.failover.facts import PACKAGES as FAILOVER_PACKAGES
+from nasclustergui.subsystems.share.holders.facts import PACKAGES as FAILOVER_PACKAGES
 
 _GLUSTER_CLIENT = "glusterfs-client"  # lets an edge node mount volumes for its containers
 _LVM = "lvm2"  # Without it, a peer refuses all snapshot commands, even if it has no bricks.

@@ -12,10 +12,11 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.node_library import bundled_script
 from nasclustergui.core.plan import Step
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.permissions.model import Permissions
-from nasclustergui.subsystems.share.permissions.storage import storage_nodes
-from nasclustergui.subsystems.share.smb.bin_parameters import has_flat_bins, has_own_bins
+from nasclustergui.subsystems.share.config.recycle_bins import has_flat_bins, has_own_bins
+from nasclustergui.subsystems.share.model.permissions import Permissions
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.storage.acl_storage import storage_nodes
 
 
 def folder_bin_steps(state: ShareState, share: SmbShare, folder: Permissions) -> Iterator[Step]:

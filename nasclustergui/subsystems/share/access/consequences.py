@@ -11,7 +11,7 @@ from nasclustergui.core.plan import AccessEffect, Consequence, bullet_list
 from nasclustergui.subsystems.share.access.grants import bypassing_grants, has_access_list, share_grants
 from nasclustergui.subsystems.share.access.prediction import users_with_changes
 from nasclustergui.subsystems.share.access.routes import EntryPoint, entry_points
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def access_consequences(before: ShareState, after: ShareState) -> Iterator[Consequence]:

@@ -20,12 +20,13 @@ from nasclustergui.core.access.model import (
 )
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.access.routes import EntryPoint, entry_points
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.permissions.acl_evaluation import check_posix_acl
-from nasclustergui.subsystems.share.permissions.model import Acl
-from nasclustergui.subsystems.share.smb.access import Identity, unix_identities
-from nasclustergui.subsystems.share.storage.version_parameters import reads_snapshots_directly
-from nasclustergui.subsystems.share.users.model import NON_SYSTEM_ID_RANGE
+from nasclustergui.subsystems.share.config.accounts import NON_SYSTEM_ID_RANGE
+from nasclustergui.subsystems.share.config.acl_evaluation import check_posix_acl
+from nasclustergui.subsystems.share.config.admission import Identity, unix_identities
+from nasclustergui.subsystems.share.config.versions import reads_snapshots_directly
+from nasclustergui.subsystems.share.model.permissions import Acl
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def share_grants(state: ShareState, *, only_users: frozenset[str] | None = None) -> list[Grant]:

@@ -9,12 +9,13 @@ from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.objects import smb_share_path
 from nasclustergui.core.state_cache import cached_while_unchanged
-from nasclustergui.subsystems.share.access.closing import is_open_to_others
 from nasclustergui.subsystems.share.access.grants import bypassing_grants
 from nasclustergui.subsystems.share.access.logins import BypassingLogin, bypassing_logins
 from nasclustergui.subsystems.share.access.routes import entry_points
-from nasclustergui.subsystems.share.model import ShareState, SmbSession
-from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
+from nasclustergui.subsystems.share.config.closing import is_open_to_others
+from nasclustergui.subsystems.share.model.sessions import SmbSession
+from nasclustergui.subsystems.share.model.share_spec import COMMON_GROUP
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.texts import connected_clients_text
 
 

@@ -4,12 +4,14 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from nasclustergui.core.access.model import Rights
-from nasclustergui.subsystems.share.access.closing import has_common_group
 from nasclustergui.subsystems.share.access.grants import folder_rights, is_restricted
-from nasclustergui.subsystems.share.model import LocalUser, ShareNode, ShareState
-from nasclustergui.subsystems.share.smb.access import admitted_users, unix_identities
-from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
-from nasclustergui.subsystems.share.users.model import NON_SYSTEM_ID_RANGE
+from nasclustergui.subsystems.share.config.accounts import NON_SYSTEM_ID_RANGE
+from nasclustergui.subsystems.share.config.admission import admitted_users, unix_identities
+from nasclustergui.subsystems.share.config.closing import has_common_group
+from nasclustergui.subsystems.share.model.accounts import LocalUser
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.share_spec import COMMON_GROUP
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _ADMINISTRATOR_GROUPS = ("sudo", "wheel")  # Their members can become root anyway.
 

@@ -5,17 +5,13 @@ from dataclasses import replace
 
 from nasclustergui.core.access.native_mounts import MOUNT_ACCESS_OPTIONS
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.share.model import (
-    LocalGroup,
-    LocalUser,
-    PoolVolume,
-    SambaAccount,
-    ShareNode,
-    ShareState,
-    SmbShare,
-)
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsState
-from nasclustergui.subsystems.share.permissions.model import Acl
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, LocalUser, SambaAccount
+from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsState
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.permissions import Acl
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.volumes import PoolVolume
 
 
 def with_share(state: ShareState, share: SmbShare) -> ShareState:

@@ -24,9 +24,7 @@ from nasclustergui.core.access.native_mounts import native_mount_grants
 from nasclustergui.core.i18n import _
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.share.availability import is_share_disabled
-from nasclustergui.subsystems.share.model import LocalUser, ShareNode, ShareState, SmbShare, parse_smb_bool
-from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
-from nasclustergui.subsystems.share.smb.access import (
+from nasclustergui.subsystems.share.config.admission import (
     Identity,
     admitted_users,
     file_identities,
@@ -34,9 +32,14 @@ from nasclustergui.subsystems.share.smb.access import (
     listed_users,
     writing_users,
 )
-from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES
-from nasclustergui.subsystems.share.smb.parameters import USER_LISTS, parse_list
-from nasclustergui.subsystems.share.smb.share_acl import share_acl_rights
+from nasclustergui.subsystems.share.config.parameters import USER_LISTS, parse_list
+from nasclustergui.subsystems.share.config.share_acl import share_acl_rights
+from nasclustergui.subsystems.share.model.accounts import LocalUser
+from nasclustergui.subsystems.share.model.nfs import NfsExport, Squash
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.share_spec import GROUP_PREFIXES
+from nasclustergui.subsystems.share.model.shares import SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _VARIABLE_OR_NETGROUP = re.compile("[%&]")
 _WINDOWS_NAME = re.compile(r'[\\"]|S-1-')

@@ -8,8 +8,8 @@ from typing import Literal, NamedTuple
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.model import ShareNode
-from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport
+from nasclustergui.subsystems.share.model.nfs import ALL_CLIENTS, NfsExport
+from nasclustergui.subsystems.share.model.nodes import ShareNode
 from nasclustergui.subsystems.share.nfs.validation import parse_client
 
 

@@ -16,9 +16,10 @@ from nasclustergui.subsystems.share.adoption.client_rules import (
     volume_location,
 )
 from nasclustergui.subsystems.share.adoption.model import AdoptedExports
-from nasclustergui.subsystems.share.model import ShareNode, parse_smb_bool
+from nasclustergui.subsystems.share.model.nfs import ALL_CLIENTS, NfsConfig, NfsExport, Squash
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import parse_smb_bool
 from nasclustergui.subsystems.share.nfs.config import render_config
-from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsConfig, NfsExport, Squash
 
 _CLIENT_DEFAULTS = {
     "access_type": "none",

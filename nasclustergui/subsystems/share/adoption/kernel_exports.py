@@ -14,8 +14,8 @@ from nasclustergui.subsystems.share.adoption.client_rules import (
     volume_location,
 )
 from nasclustergui.subsystems.share.adoption.model import AdoptedExports
-from nasclustergui.subsystems.share.model import ShareNode
-from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport, Squash
+from nasclustergui.subsystems.share.model.nfs import ALL_CLIENTS, NfsExport, Squash
+from nasclustergui.subsystems.share.model.nodes import ShareNode
 
 _WITHOUT_EFFECT = re.compile(r"|a?sync|(no_)?(wdelay|subtree_check|acl)|hide|mp|mountpoint|sec=sys|fsid=(?!0+$|root).+")
 

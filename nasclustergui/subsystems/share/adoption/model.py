@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from nasclustergui.subsystems.share.model.nfs import NfsExport
 from nasclustergui.subsystems.share.nfs.facts import NfsNodeFacts
-from nasclustergui.subsystems.share.nfs.model import NfsExport
 
 
 @dataclass(frozen=True)

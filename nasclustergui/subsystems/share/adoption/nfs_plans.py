@@ -15,17 +15,17 @@ from nasclustergui.subsystems.share.adoption.client_rules import adoption_error
 from nasclustergui.subsystems.share.adoption.ganesha_exports import translate_ganesha_config
 from nasclustergui.subsystems.share.adoption.kernel_exports import translate_kernel_exports
 from nasclustergui.subsystems.share.adoption.model import AdoptedExports, NfsFiles
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.config.validation import refuse_internal_directory
+from nasclustergui.subsystems.share.model.nfs import UNIT, NfsConfig, NfsExport
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.consequences import overwrite_warnings
 from nasclustergui.subsystems.share.nfs.failover import require_server_for, with_needed_servers
-from nasclustergui.subsystems.share.nfs.model import UNIT, NfsConfig, NfsExport
 from nasclustergui.subsystems.share.nfs.plans import volume_steps
 from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
 from nasclustergui.subsystems.share.nfs.setup import node_steps, node_warnings
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
-from nasclustergui.subsystems.share.smb.validation import refuse_internal_directory
 from nasclustergui.subsystems.share.volume_options import volume_options_consequence
 
 

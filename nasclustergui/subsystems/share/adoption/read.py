@@ -13,7 +13,7 @@ from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.share.adoption.commands import smb_conf_command
 from nasclustergui.subsystems.share.adoption.model import NfsFiles, SambaFiles
 from nasclustergui.subsystems.share.guards import require_all_members
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.facts import read_node_facts
 
 _EARLIER_SCRIPT_DIGESTS = ("0fa19bf2632e770a",)

@@ -15,9 +15,10 @@ from nasclustergui.subsystems.share.adoption.commands import smb_conf_command
 from nasclustergui.subsystems.share.adoption.model import SambaFiles
 from nasclustergui.subsystems.share.adoption.smb_conf import without_share
 from nasclustergui.subsystems.share.guards import require_all_members
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.steps import registry_step
 from nasclustergui.subsystems.share.smb.plans import require_registry_node
-from nasclustergui.subsystems.share.smb.steps import registry_step
 
 _REGISTRY_KEY = r"HKLM\Software\Samba\smbconf"
 _RESOLVED_PARAMETERS = ("copy", "include")  # testparm has already applied them.

@@ -6,7 +6,8 @@ from ipaddress import IPv4Address
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.share.announcements.model import ANNOUNCER, is_announced
-from nasclustergui.subsystems.share.model import AnnouncerFault, ShareNode, ShareState
+from nasclustergui.subsystems.share.model.nodes import AnnouncerFault, ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def announcement_problems(state: ShareState) -> Iterator[Problem]:

@@ -4,7 +4,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from nasclustergui.machines.firewall.model import FirewallFacts
-from nasclustergui.subsystems.share.model import ShareState, parse_smb_bool
+from nasclustergui.subsystems.share.model.shares import parse_smb_bool
+from nasclustergui.subsystems.share.model.state import ShareState
 
 ANNOUNCE_PARAMETER = "nascluster:announce"  # In [global]. Samba ignores it.
 ANNOUNCER = "nascluster-announce"

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.share.announcements.model import (
     ANNOUNCER_PROGRAM,
     is_announced,
 )
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 
 PORT_RULES = (
     PortRule(3702),  # wsdd2

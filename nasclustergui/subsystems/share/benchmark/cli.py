@@ -5,9 +5,9 @@ from argparse import Namespace
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.share.benchmark.model import ShareBenchmarkSettings
 from nasclustergui.subsystems.share.benchmark.plans import plan_benchmark_share
 from nasclustergui.subsystems.share.cli.state import read_state
+from nasclustergui.subsystems.share.model.benchmark import ShareBenchmarkSettings
 
 
 def benchmark(session: Session, options: Namespace) -> Exit:

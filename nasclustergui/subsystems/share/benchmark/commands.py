@@ -12,7 +12,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
-from nasclustergui.subsystems.share.benchmark.model import BenchmarkPhase, ShareBenchmarkSettings
+from nasclustergui.subsystems.share.model.benchmark import BenchmarkPhase, ShareBenchmarkSettings
 
 FOLDER = "/run/nascluster-share-benchmark"
 UNIT = "nascluster-share-benchmark"

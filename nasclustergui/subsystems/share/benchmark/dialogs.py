@@ -5,14 +5,14 @@ from PySide6.QtWidgets import QSpinBox
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.share.benchmark.model import (
+from nasclustergui.subsystems.share.benchmark.plans import plan_benchmark_share
+from nasclustergui.subsystems.share.benchmark.target import measuring_nodes, share_volume
+from nasclustergui.subsystems.share.model.benchmark import (
     ENTRIES_RANGE,
     FILE_SIZE_MIB_RANGE,
     SMALL_FILES_RANGE,
     ShareBenchmarkSettings,
 )
-from nasclustergui.subsystems.share.benchmark.plans import plan_benchmark_share
-from nasclustergui.subsystems.share.benchmark.target import measuring_nodes, share_volume
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.parts import combo, row

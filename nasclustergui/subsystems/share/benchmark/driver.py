@@ -8,8 +8,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node
-from nasclustergui.subsystems.share.benchmark.model import BenchmarkPhase, ProtocolRates, ShareWorkload
 from nasclustergui.subsystems.share.benchmark.text import summary, workload_title
+from nasclustergui.subsystems.share.model.benchmark import BenchmarkPhase, ProtocolRates, ShareWorkload
 
 
 def run_benchmark(node: Node, command: Command, phase: BenchmarkPhase, job: Job) -> Result:

@@ -18,16 +18,16 @@ from nasclustergui.core.units import format_size
 from nasclustergui.machines.files import files_deleted_postcondition, write_files_step
 from nasclustergui.subsystems.share.benchmark import commands
 from nasclustergui.subsystems.share.benchmark.checks import HasRoomForBenchmark
-from nasclustergui.subsystems.share.benchmark.model import (
+from nasclustergui.subsystems.share.benchmark.target import TEST_SHARE, BenchmarkTarget, benchmark_target
+from nasclustergui.subsystems.share.model.benchmark import (
     ENTRIES_RANGE,
     FILE_SIZE_MIB_RANGE,
     SMALL_FILES_RANGE,
     BenchmarkPhase,
     ShareBenchmarkSettings,
 )
-from nasclustergui.subsystems.share.benchmark.target import TEST_SHARE, BenchmarkTarget, benchmark_target
-from nasclustergui.subsystems.share.model import DRIVER, ShareState
-from nasclustergui.subsystems.share.smb.round_trips import remove_hidden_share_step, store_hidden_share_step
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.samba.round_trip_steps import remove_hidden_share_step, store_hidden_share_step
 
 
 @rebuildable_from_fresh_state

@@ -10,16 +10,19 @@ from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.text import printable
 from nasclustergui.machines.service_catalog import NFS_PORT
 from nasclustergui.subsystems.share.availability import healthy_nodes
+from nasclustergui.subsystems.share.config.parameters import smb_port
 from nasclustergui.subsystems.share.guards import require_admin_node
-from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.mounts import volume_root
 from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, PROBE_DIRECTORY, probe_share_name
-from nasclustergui.subsystems.share.smb.endpoints import login_obstacle, smb_port
-from nasclustergui.subsystems.share.smb.round_trips import (
+from nasclustergui.subsystems.share.samba.round_trip_steps import (
     can_prepare,
     probe_share_parameters,
 )
+from nasclustergui.subsystems.share.smb.endpoints import login_obstacle
 from nasclustergui.subsystems.share.storage.lookup import storage_named
 
 TEST_DIRECTORY = "benchmark"  # In the directory of the round trips

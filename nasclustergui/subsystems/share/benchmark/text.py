@@ -2,7 +2,7 @@
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_byte_rate, format_count, format_decimal
-from nasclustergui.subsystems.share.benchmark.model import ProtocolRates, ShareWorkload
+from nasclustergui.subsystems.share.model.benchmark import ProtocolRates, ShareWorkload
 
 
 def workload_title(workload: ShareWorkload) -> str:

@@ -11,12 +11,12 @@ from nasclustergui.console.time_arguments import parse_time_us
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.share.changes.model import RETENTION_DAYS, ChangeKind, ChangeQuery
-from nasclustergui.subsystems.share.changes.parameters import has_change_log
 from nasclustergui.subsystems.share.changes.read import read_changes
 from nasclustergui.subsystems.share.changes.remedy import change_log_remedy
 from nasclustergui.subsystems.share.changes.texts import change_columns, incomplete_text, limits_text
 from nasclustergui.subsystems.share.cli.state import read_configured_state
+from nasclustergui.subsystems.share.config.change_log import has_change_log
+from nasclustergui.subsystems.share.model.changes import RETENTION_DAYS, ChangeKind, ChangeQuery
 from nasclustergui.ui.tables.columns import build_text_rows
 
 

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from nasclustergui.machines.programs.catalog import CHANGE_COLLECTOR
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
 from nasclustergui.subsystems.share.changes.health import faulty_nodes
-from nasclustergui.subsystems.share.changes.steps import repair_steps
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.change_log_steps import repair_steps
 
 
 def change_log_needs(state: ShareState) -> Iterator[NodeNeed]:

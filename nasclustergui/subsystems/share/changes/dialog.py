@@ -9,8 +9,6 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.share.changes.model import DEFAULT_LIMIT, Change, ChangeKind, ChangeList, ChangeQuery
-from nasclustergui.subsystems.share.changes.parameters import has_change_log
 from nasclustergui.subsystems.share.changes.read import read_changes
 from nasclustergui.subsystems.share.changes.remedy import change_log_remedy
 from nasclustergui.subsystems.share.changes.texts import (
@@ -20,7 +18,9 @@ from nasclustergui.subsystems.share.changes.texts import (
     limits_text,
     recycle_bin_text,
 )
+from nasclustergui.subsystems.share.config.change_log import has_change_log
 from nasclustergui.subsystems.share.manager import ShareManager
+from nasclustergui.subsystems.share.model.changes import DEFAULT_LIMIT, Change, ChangeKind, ChangeList, ChangeQuery
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import DialogFrame

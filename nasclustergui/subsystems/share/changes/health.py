@@ -4,9 +4,10 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.changes.model import TIMER
-from nasclustergui.subsystems.share.changes.parameters import has_change_log
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.config.change_log import has_change_log
+from nasclustergui.subsystems.share.model.changes import TIMER
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def change_log_problems(state: ShareState) -> Iterator[Problem]:

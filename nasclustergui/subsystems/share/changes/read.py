@@ -17,10 +17,11 @@ from nasclustergui.machines.programs.catalog import CHANGE_COLLECTOR
 from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.recording.playback_nodes import PlaybackNodes
 from nasclustergui.remote.node import Nodes
-from nasclustergui.subsystems.share.changes.model import RETENTION_DAYS, Change, ChangeList, ChangeQuery
 from nasclustergui.subsystems.share.changes.recording import replay_changes
-from nasclustergui.subsystems.share.changes.steps import collector_command
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.changes import RETENTION_DAYS, Change, ChangeList, ChangeQuery
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.change_log_steps import collector_command
 
 
 class _NodeAnswer(NamedTuple):

@@ -8,7 +8,7 @@ from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.recording.file import translate_parse_errors
-from nasclustergui.subsystems.share.changes.model import Change, ChangeList, ChangeQuery
+from nasclustergui.subsystems.share.model.changes import Change, ChangeList, ChangeQuery
 
 if TYPE_CHECKING:
     from nasclustergui.recording.playback import Playback

@@ -7,8 +7,9 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.share.changes.parameters import can_leave_journal, change_log_obstacle, is_audited
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.config.change_log import can_leave_journal, change_log_obstacle, is_audited
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.smb.plans import plan_edit_share
 from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
 

@@ -3,9 +3,10 @@
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import exact_time, format_count, format_day_and_time
-from nasclustergui.subsystems.share.changes.model import RETENTION_DAYS, Change, ChangeKind, ChangeList
-from nasclustergui.subsystems.share.model import SmbShare
-from nasclustergui.subsystems.share.smb.bin_parameters import has_flat_bins, has_own_bins
+from nasclustergui.subsystems.share.config.change_log import scope_text
+from nasclustergui.subsystems.share.config.recycle_bins import has_flat_bins, has_own_bins
+from nasclustergui.subsystems.share.model.changes import Change, ChangeKind, ChangeList
+from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
 _SAME_START_SECONDS = 3600
@@ -41,11 +42,6 @@ def change_columns() -> list[Column[Change]]:
         Column(_("Path"), change_path_text, ColumnKind.ELIDED, width=STRETCH),
         Column(_("Client"), lambda change: change.client or None, width=110, hide_below_width=760),
     ]
-
-
-def scope_text() -> str:
-    text = _("Entries are kept for {days} days. Changes over NFS and on the nodes are not logged.")
-    return text.format(days=RETENTION_DAYS)
 
 
 def incomplete_text(found: ChangeList) -> str:

@@ -2,7 +2,7 @@
 
 from nasclustergui.console.commands import CommandGroup, non_negative_int
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.changes.model import DEFAULT_LIMIT, ChangeKind
+from nasclustergui.subsystems.share.model.changes import DEFAULT_LIMIT, ChangeKind
 
 
 def add_commands(commands: CommandGroup) -> None:

@@ -6,7 +6,7 @@ from functools import partial
 from nasclustergui.console.commands import CommandGroup, whole_number
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.cli.nfs_arguments import add_bypass_option
-from nasclustergui.subsystems.share.smb.model import SharePurpose
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose
 
 
 def add_commands(commands: CommandGroup) -> None:

@@ -4,8 +4,8 @@ from argparse import ArgumentParser
 
 from nasclustergui.console.commands import CommandGroup, whole_number
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.benchmark.model import ShareBenchmarkSettings
-from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
+from nasclustergui.subsystems.share.config.workloads import WorkloadProfile
+from nasclustergui.subsystems.share.model.benchmark import ShareBenchmarkSettings
 
 
 def add_commands(commands: CommandGroup) -> None:

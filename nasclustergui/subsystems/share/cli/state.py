@@ -8,7 +8,7 @@ from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.guards import config_read_error
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subsystem import SHARE
 
 

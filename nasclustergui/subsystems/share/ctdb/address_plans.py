@@ -18,8 +18,8 @@ from nasclustergui.machines.references import (
 )
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.ctdb.read import CtdbAddresses, listed_addresses, require_all_members
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.model import NfsState
+from nasclustergui.subsystems.share.model.nfs import NfsState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.steps import config_step
 from nasclustergui.subsystems.share.setup.steps import unused_addresses_step
 from nasclustergui.subsystems.share.setup.validation import parse_addresses, require_interface

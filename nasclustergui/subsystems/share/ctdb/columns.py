@@ -6,7 +6,8 @@ from typing import Any
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.subsystems.share.availability import displayed_node_status
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme.states import DisplayState
 

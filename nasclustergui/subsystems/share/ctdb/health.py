@@ -7,7 +7,9 @@ from nasclustergui.core.events import Action, Problem, Resolution, Severity, Urg
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.machines.service_catalog import CTDB_PORT
 from nasclustergui.subsystems.share.availability import healthy_nodes, is_disconnected, node_names, node_status
-from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, RejectedSetting, ShareNode, ShareState
+from nasclustergui.subsystems.share.model.ctdb import Ctdb, CtdbFlag
+from nasclustergui.subsystems.share.model.nodes import RejectedSetting, ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.ui.theme.states import DisplayState
 
 OUTAGE_PROBLEM_KEY = "share/ctdb/outage"

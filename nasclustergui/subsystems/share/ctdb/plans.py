@@ -10,8 +10,9 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.availability import takeover_candidates
 from nasclustergui.subsystems.share.checks import CtdbNodeEnabled, HoldsAddress
-from nasclustergui.subsystems.share.failover.steps import with_volume_handover
-from nasclustergui.subsystems.share.model import DRIVER, RESUME_COMMANDS, CtdbFlag, CtdbMember, ShareState
+from nasclustergui.subsystems.share.holders.steps import with_volume_handover
+from nasclustergui.subsystems.share.model.ctdb import RESUME_COMMANDS, CtdbFlag, CtdbMember
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
 from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 

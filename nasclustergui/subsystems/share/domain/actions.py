@@ -4,10 +4,10 @@ from functools import partial
 
 from nasclustergui.core.actions import RowAction, dialogs_in
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.config.domain import is_active_directory_member
 from nasclustergui.subsystems.share.domain.plans import plan_update_dns
-from nasclustergui.subsystems.share.domain.settings import is_active_directory_member
 from nasclustergui.subsystems.share.domain.validation import not_a_member_text
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _dialog = dialogs_in("nasclustergui.subsystems.share.domain")
 

@@ -16,11 +16,11 @@ from nasclustergui.core.prompts import LoginPrompt, PromptKind
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import read_configured_state, read_state
 from nasclustergui.subsystems.share.domain import columns, plans
-from nasclustergui.subsystems.share.domain.model import DEFAULT_USER, DomainFacts, DomainJoinSpec, DomainLogin
 from nasclustergui.subsystems.share.domain.read import read_domain_facts, search_accounts
 from nasclustergui.subsystems.share.domain.status import read_domain_status
 from nasclustergui.subsystems.share.domain.validation import parse_realm
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.domain import DEFAULT_USER, DomainFacts, DomainJoinSpec, DomainLogin
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.ui.tables.columns import build_text_rows
 
 

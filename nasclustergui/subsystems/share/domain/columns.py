@@ -3,9 +3,9 @@
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.probes import ProbeOutcome
 from nasclustergui.core.units import DASH, NBSP
-from nasclustergui.subsystems.share.domain.model import DomainAccount
 from nasclustergui.subsystems.share.domain.status import DomainNodeStatus, DomainStatus
 from nasclustergui.subsystems.share.domain.validation import not_a_member_text
+from nasclustergui.subsystems.share.model.domain import DomainAccount
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme.states import DisplayState
 

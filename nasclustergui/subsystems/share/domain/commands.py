@@ -6,7 +6,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.node_library import bundled_script
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.domain.model import ComputerAccount, DomainLogin
+from nasclustergui.subsystems.share.model.domain import ComputerAccount, DomainLogin
 
 TIMEOUT = 180.0
 LOOKUP_TIMEOUT = 5.0  # Seconds for each DNS or LDAP request

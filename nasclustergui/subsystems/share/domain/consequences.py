@@ -5,10 +5,11 @@ from collections.abc import Iterator, Mapping
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import AccessEffect, Consequence
-from nasclustergui.subsystems.share.domain.model import ComputerAccount, DomainJoinSpec
-from nasclustergui.subsystems.share.domain.settings import domain_id_option
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
-from nasclustergui.subsystems.share.users.model import smb_users
+from nasclustergui.subsystems.share.config.accounts import smb_users
+from nasclustergui.subsystems.share.config.domain import domain_id_option
+from nasclustergui.subsystems.share.model.domain import ComputerAccount, DomainJoinSpec
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def join_consequences(

@@ -7,13 +7,13 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.probes import EndpointStatus
 from nasclustergui.remote.node import Nodes
+from nasclustergui.subsystems.share.config.domain import is_active_directory_member
 from nasclustergui.subsystems.share.domain.endpoints import PROBLEM_KEY_PREFIX
 from nasclustergui.subsystems.share.domain.faults import DomainFault, find_fault
 from nasclustergui.subsystems.share.domain.health import domain_status_action
-from nasclustergui.subsystems.share.domain.model import DomainLookup
 from nasclustergui.subsystems.share.domain.read import look_up_where_possible
-from nasclustergui.subsystems.share.domain.settings import is_active_directory_member
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.domain import DomainLookup
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _REQUEST_TIMEOUT = 2.0  # Three in a row must fit into the time for a diagnosis.
 

@@ -9,13 +9,13 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.config.domain import DEFAULT_ID_RANGE
 from nasclustergui.subsystems.share.domain.faults import find_fault
 from nasclustergui.subsystems.share.domain.login_fields import DomainLoginFields
-from nasclustergui.subsystems.share.domain.model import DomainFacts, DomainJoinSpec
 from nasclustergui.subsystems.share.domain.plans import plan_join_domain, plan_leave_domain
 from nasclustergui.subsystems.share.domain.read import read_domain_facts
-from nasclustergui.subsystems.share.domain.settings import DEFAULT_ID_RANGE
 from nasclustergui.subsystems.share.domain.validation import parse_realm
+from nasclustergui.subsystems.share.model.domain import DomainFacts, DomainJoinSpec
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.plans.form import message_row

@@ -15,8 +15,9 @@ from nasclustergui.machines.scripts import run_tagged_script
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
-from nasclustergui.subsystems.share.domain.settings import computer_account, is_active_directory_member
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.config.domain import computer_account, is_active_directory_member
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _TIMER = "nascluster-dns.timer"
 _PRINT_UNRENEWED_ADDRESSES = """systemctl -q is-enabled "$1" 2>/dev/null ||

@@ -5,8 +5,9 @@ from functools import partial
 
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.probes import Probe, ProbeSite
-from nasclustergui.subsystems.share.domain import settings
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.config import domain as settings
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.probes import node_causes
 
 PROBLEM_KEY_PREFIX = "share/domain/"

@@ -7,9 +7,9 @@ from typing import NamedTuple
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.units import format_duration
-from nasclustergui.subsystems.share.domain import settings
-from nasclustergui.subsystems.share.domain.model import DomainLookup
-from nasclustergui.subsystems.share.model import ShareNode
+from nasclustergui.subsystems.share.config import domain as settings
+from nasclustergui.subsystems.share.model.domain import DomainLookup
+from nasclustergui.subsystems.share.model.nodes import ShareNode
 
 MAX_CLOCK_OFFSET = 300  # Seconds that Kerberos tolerates by default
 _ESSENTIAL_PORTS = {"389/tcp", "389/udp"}

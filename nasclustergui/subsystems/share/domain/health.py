@@ -4,9 +4,9 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.subsystems.share.config.domain import id_mapping
 from nasclustergui.subsystems.share.domain.faults import name_service_fault
-from nasclustergui.subsystems.share.domain.settings import id_mapping
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def domain_status_action() -> Action:

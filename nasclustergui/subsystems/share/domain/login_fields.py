@@ -4,7 +4,7 @@ from PySide6.QtWidgets import QLineEdit
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.domain.model import DEFAULT_USER, DomainLogin
+from nasclustergui.subsystems.share.model.domain import DEFAULT_USER, DomainLogin
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.widgets.parts import as_widget, side_by_side
 from nasclustergui.ui.widgets.password_fields import password_edit

@@ -9,21 +9,23 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel, sharing_earlier_undo
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.packages import install_step, lacks_apt, missing_apt_error
-from nasclustergui.subsystems.share.domain import settings, steps, validation
+from nasclustergui.subsystems.share.config import domain as settings
+from nasclustergui.subsystems.share.domain import steps, validation
 from nasclustergui.subsystems.share.domain.consequences import join_consequences, leave_consequences
 from nasclustergui.subsystems.share.domain.dns_renewal import dns_renewal_removal_step, dns_renewal_steps
 from nasclustergui.subsystems.share.domain.faults import require_usable_domain
-from nasclustergui.subsystems.share.domain.model import (
+from nasclustergui.subsystems.share.domain.volume_names import name_removal_steps, name_update_steps
+from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members, unreadable_members_text
+from nasclustergui.subsystems.share.model.domain import (
     DOMAIN_PACKAGES,
     ComputerAccount,
     DomainFacts,
     DomainJoinSpec,
     DomainLogin,
 )
-from nasclustergui.subsystems.share.domain.volume_names import name_removal_steps, name_update_steps
-from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members, unreadable_members_text
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
-from nasclustergui.subsystems.share.setup.steps import wait_until_healthy_step
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.ctdb_health import wait_until_healthy_step
 
 
 @rebuildable_from_fresh_state

@@ -15,13 +15,13 @@ from nasclustergui.core.parallel import gather_or_raise, gather_outcomes
 from nasclustergui.machines.packages import read_packages
 from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
+from nasclustergui.subsystems.share.config.domain import computer_account, netbios_name
 from nasclustergui.subsystems.share.domain.commands import LOOKUP_TIMEOUT, locate_command, net_ads_command
 from nasclustergui.subsystems.share.domain.faults import require_usable_domain
-from nasclustergui.subsystems.share.domain.model import DOMAIN_PACKAGES, DomainAccount, DomainFacts, DomainLookup
-from nasclustergui.subsystems.share.domain.settings import computer_account, netbios_name
 from nasclustergui.subsystems.share.domain.validation import require_domain_member
 from nasclustergui.subsystems.share.guards import require_all_members
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.domain import DOMAIN_PACKAGES, DomainAccount, DomainFacts, DomainLookup
+from nasclustergui.subsystems.share.model.state import ShareState
 
 MIN_SEARCH_LENGTH = 2
 # Values of sAMAccountType. Distribution groups grant no access.

@@ -7,10 +7,10 @@ from PySide6.QtWidgets import QLineEdit
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.config.domain import is_active_directory_member
 from nasclustergui.subsystems.share.domain.columns import account_columns
-from nasclustergui.subsystems.share.domain.model import DomainAccount
 from nasclustergui.subsystems.share.domain.read import search_accounts, search_filter
-from nasclustergui.subsystems.share.domain.settings import is_active_directory_member
+from nasclustergui.subsystems.share.model.domain import DomainAccount
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.jobs.background_reader import LatestQuery

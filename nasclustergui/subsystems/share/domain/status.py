@@ -11,14 +11,15 @@ from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.probes import ProbeOutcome
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.remote.probes import probe_from_node
-from nasclustergui.subsystems.share.domain import settings
+from nasclustergui.subsystems.share.config import domain as settings
+from nasclustergui.subsystems.share.config.parameters import smb_port
 from nasclustergui.subsystems.share.domain.endpoints import CONNECTION_PROBE, LOGIN_PROBE, TRUST_PROBE, domain_probes
 from nasclustergui.subsystems.share.domain.faults import find_fault, name_service_fault, require_usable_domain
 from nasclustergui.subsystems.share.domain.read import look_up_domain
 from nasclustergui.subsystems.share.domain.validation import require_domain_member
 from nasclustergui.subsystems.share.guards import config_read_error
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
-from nasclustergui.subsystems.share.smb.endpoints import smb_port
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _PROBE_TIMEOUT = 20.0
 

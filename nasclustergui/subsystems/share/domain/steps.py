@@ -10,6 +10,13 @@ from nasclustergui.core.plan import Risk, Step, sharing_earlier_undo
 from nasclustergui.core.postcondition import command_succeeds, unit_is_active
 from nasclustergui.machines.files import with_replace_file
 from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.share.config.domain import (
+    ASSERTED_IDENTITY_SIDS,
+    COMPLETE_BACKENDS,
+    MAP_ASSERTED_IDENTITIES,
+    allocates_default_ids,
+    domain_id_option,
+)
 from nasclustergui.subsystems.share.domain.commands import (
     TIMEOUT,
     domain_script,
@@ -18,15 +25,9 @@ from nasclustergui.subsystems.share.domain.commands import (
     net_ads_command,
 )
 from nasclustergui.subsystems.share.domain.errors import DNS_UPDATE_FAILED
-from nasclustergui.subsystems.share.domain.model import ComputerAccount, DomainJoinSpec, DomainLogin
-from nasclustergui.subsystems.share.domain.settings import (
-    ASSERTED_IDENTITY_SIDS,
-    COMPLETE_BACKENDS,
-    MAP_ASSERTED_IDENTITIES,
-    allocates_default_ids,
-    domain_id_option,
-)
-from nasclustergui.subsystems.share.model import DRIVER, ShareNode
+from nasclustergui.subsystems.share.model.domain import ComputerAccount, DomainJoinSpec, DomainLogin
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import DRIVER
 
 _JOIN = 'user=$1; shift; net_ads join --no-dns-updates --user="$user" "$@" >&2'
 _REGISTER = f'net_ads dns register "$@" --machine-pass >&2 || exit {DNS_UPDATE_FAILED}'

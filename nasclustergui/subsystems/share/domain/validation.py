@@ -5,9 +5,10 @@ import re
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
-from nasclustergui.subsystems.share.domain.model import ComputerAccount, DomainLogin
-from nasclustergui.subsystems.share.domain.settings import is_active_directory_member
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.config.domain import is_active_directory_member
+from nasclustergui.subsystems.share.model.domain import ComputerAccount, DomainLogin
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _LABEL = r"[A-Za-z0-9][A-Za-z0-9_-]{0,62}"
 _MAX_NAME_LENGTH = 230  # Leaves room for the prefix of the SRV record.

@@ -14,13 +14,14 @@ from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.domain import settings, steps, validation
+from nasclustergui.subsystems.share.config import domain as settings
+from nasclustergui.subsystems.share.domain import steps, validation
 from nasclustergui.subsystems.share.domain.commands import TIMEOUT, domain_script, net_ads_command
 from nasclustergui.subsystems.share.domain.dns_renewal import dns_renewal_steps
-from nasclustergui.subsystems.share.domain.model import ComputerAccount, DomainLogin
 from nasclustergui.subsystems.share.guards import require_all_members
-from nasclustergui.subsystems.share.model import DRIVER, ShareState
-from nasclustergui.subsystems.share.smb.steps import global_parameter_step
+from nasclustergui.subsystems.share.model.domain import ComputerAccount, DomainLogin
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.samba.steps import global_parameter_step
 
 _IS_FREE = """present=$(getent -s dns ahostsv4 "$1." | cut -d" " -f1 | sort -u)
 [ "${present:-$2}" = "$2" ] || { echo "$1 already resolves to" $present >&2; exit 1; }"""

@@ -6,8 +6,8 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.ctdb.address_plans import floating_addresses, plan_change_floating_addresses
-from nasclustergui.subsystems.share.failover.model import FailoverVolume
 from nasclustergui.subsystems.share.failover.read import FailoverFacts
+from nasclustergui.subsystems.share.model.failover import FailoverVolume
 from nasclustergui.subsystems.share.setup.model import SmbNodeFacts
 from nasclustergui.subsystems.share.setup.validation import parse_addresses, require_interface
 

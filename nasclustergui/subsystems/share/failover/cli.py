@@ -16,7 +16,6 @@ from nasclustergui.subsystems.share.domain.cli import read_login
 from nasclustergui.subsystems.share.domain.validation import require_domain_member
 from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
 from nasclustergui.subsystems.share.failover.columns import volume_columns, volume_json
-from nasclustergui.subsystems.share.failover.model import FailoverVolumeSpec
 from nasclustergui.subsystems.share.failover.move_plans import (
     plan_change_volume_address,
     plan_grow_failover_volume,
@@ -25,7 +24,8 @@ from nasclustergui.subsystems.share.failover.move_plans import (
 from nasclustergui.subsystems.share.failover.plans import plan_create_failover_volume, plan_delete_failover_volume
 from nasclustergui.subsystems.share.failover.read import FailoverFacts
 from nasclustergui.subsystems.share.failover.session import read_creation_facts
-from nasclustergui.subsystems.share.failover.validation import parse_volume_size
+from nasclustergui.subsystems.share.holders.validation import parse_volume_size
+from nasclustergui.subsystems.share.model.failover import FailoverVolumeSpec
 from nasclustergui.ui.tables.columns import build_text_rows
 
 

@@ -7,12 +7,12 @@ from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.availability import possible_holders
-from nasclustergui.subsystems.share.domain.settings import volume_dns_name
-from nasclustergui.subsystems.share.failover.faults import outage_reason
-from nasclustergui.subsystems.share.failover.model import FailoverVolume
+from nasclustergui.subsystems.share.config.domain import volume_dns_name
 from nasclustergui.subsystems.share.failover.scrub.texts import brief_scrub_text, scrub_summary
 from nasclustergui.subsystems.share.failover.status import volume_status
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.failover import FailoverVolume
+from nasclustergui.subsystems.share.model.failover_faults import outage_reason
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
 

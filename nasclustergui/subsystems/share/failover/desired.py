@@ -5,13 +5,13 @@ from collections.abc import Iterator
 from nasclustergui.core.i18n import _
 from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
-from nasclustergui.subsystems.share.failover.consequences import durability_consequence
-from nasclustergui.subsystems.share.failover.facts import PACKAGES
-from nasclustergui.subsystems.share.failover.model import AgentPhase
-from nasclustergui.subsystems.share.failover.steps import agent_installation_steps, definition_steps
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.smb.bin_guard import guard_installation_steps
-from nasclustergui.subsystems.share.smb.restart import samba_restart_consequence
+from nasclustergui.subsystems.share.holders.consequences import durability_consequence
+from nasclustergui.subsystems.share.holders.facts import PACKAGES
+from nasclustergui.subsystems.share.holders.steps import agent_installation_steps, definition_steps
+from nasclustergui.subsystems.share.model.failover import AgentPhase
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.bin_guard import guard_installation_steps
+from nasclustergui.subsystems.share.samba.restart import samba_restart_consequence
 
 
 def failover_needs(state: ShareState) -> Iterator[NodeNeed]:

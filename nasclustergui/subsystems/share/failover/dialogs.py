@@ -12,7 +12,6 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.dialogs import FactsForm
 from nasclustergui.subsystems.share.domain.login_fields import DomainLoginFields
 from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
-from nasclustergui.subsystems.share.failover.model import FailoverVolumeSpec
 from nasclustergui.subsystems.share.failover.move_plans import (
     move_targets,
     plan_change_volume_address,
@@ -22,7 +21,8 @@ from nasclustergui.subsystems.share.failover.move_plans import (
 from nasclustergui.subsystems.share.failover.plans import plan_create_failover_volume, plan_delete_failover_volume
 from nasclustergui.subsystems.share.failover.read import FailoverFacts, read_failover_facts
 from nasclustergui.subsystems.share.failover.session import read_creation_facts
-from nasclustergui.subsystems.share.failover.validation import parse_volume_size
+from nasclustergui.subsystems.share.holders.validation import parse_volume_size
+from nasclustergui.subsystems.share.model.failover import FailoverVolumeSpec
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader

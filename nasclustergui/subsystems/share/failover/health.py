@@ -7,13 +7,13 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.availability import is_holder_unread
+from nasclustergui.subsystems.share.config.domain import is_active_directory_member, volume_dns_name
 from nasclustergui.subsystems.share.ctdb.health import OUTAGE_PROBLEM_KEY
-from nasclustergui.subsystems.share.domain.settings import is_active_directory_member, volume_dns_name
-from nasclustergui.subsystems.share.failover.faults import agent_fault, outage_reason
-from nasclustergui.subsystems.share.failover.flush_library import flush_problems
-from nasclustergui.subsystems.share.failover.model import AgentPhase, FailoverVolume, agent_unit
 from nasclustergui.subsystems.share.failover.status import is_being_mounted
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.holders.flush_library import flush_problems
+from nasclustergui.subsystems.share.model.failover import AgentPhase, FailoverVolume, agent_unit
+from nasclustergui.subsystems.share.model.failover_faults import agent_fault, outage_reason
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.size_limits.usage import NEARLY_FULL_PERCENT
 
 LOW_METADATA_BYTES = 32 << 20

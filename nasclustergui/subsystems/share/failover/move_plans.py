@@ -12,15 +12,15 @@ from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.availability import possible_holders
 from nasclustergui.subsystems.share.ctdb.plans import plan_move_address
 from nasclustergui.subsystems.share.domain.volume_names import name_update_steps
-from nasclustergui.subsystems.share.failover import steps
 from nasclustergui.subsystems.share.failover.addresses import address_addition, usable_address
-from nasclustergui.subsystems.share.failover.consequences import address_consequence
-from nasclustergui.subsystems.share.failover.faults import agent_fault, outage_reason
-from nasclustergui.subsystems.share.failover.model import FailoverVolume, VolumeDefinition
 from nasclustergui.subsystems.share.failover.read import FailoverFacts
-from nasclustergui.subsystems.share.failover.validation import require_room
 from nasclustergui.subsystems.share.guards import require_all_members
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.holders import steps
+from nasclustergui.subsystems.share.holders.consequences import address_consequence
+from nasclustergui.subsystems.share.holders.validation import require_room
+from nasclustergui.subsystems.share.model.failover import FailoverVolume, VolumeDefinition
+from nasclustergui.subsystems.share.model.failover_faults import agent_fault, outage_reason
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 

@@ -8,9 +8,9 @@ from nasclustergui.core.objects import ClusterObject, failover_volume_path, node
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow
 from nasclustergui.subsystem import Capacity
 from nasclustergui.subsystems.share.availability import is_holder_unread, possible_holders
-from nasclustergui.subsystems.share.failover.model import FailoverVolume
 from nasclustergui.subsystems.share.failover.status import volume_status
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.failover import FailoverVolume
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.ui.theme.states import DisplayState
 
 VOLUME_CHART_ID = "share.volume-used"

@@ -19,25 +19,25 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.ctdb.address_plans import floating_addresses
 from nasclustergui.subsystems.share.domain.volume_names import name_removal_steps
-from nasclustergui.subsystems.share.failover import consequences, steps, validation
 from nasclustergui.subsystems.share.failover.addresses import address_addition, address_removal, usable_address
-from nasclustergui.subsystems.share.failover.facts import PACKAGES
-from nasclustergui.subsystems.share.failover.model import (
+from nasclustergui.subsystems.share.failover.read import FailoverFacts
+from nasclustergui.subsystems.share.failover.tuning import tuning_step
+from nasclustergui.subsystems.share.guards import require_all_members
+from nasclustergui.subsystems.share.holders import consequences, steps, validation
+from nasclustergui.subsystems.share.holders.facts import PACKAGES
+from nasclustergui.subsystems.share.model.failover import (
     FailoverVolumeSpec,
     VolumeDefinition,
     agent_unit,
     failover_mount_point,
 )
-from nasclustergui.subsystems.share.failover.read import FailoverFacts
-from nasclustergui.subsystems.share.failover.tuning import tuning_step
-from nasclustergui.subsystems.share.guards import require_all_members
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.reserved import probe_share_name
+from nasclustergui.subsystems.share.samba.restart import samba_restart_consequence
+from nasclustergui.subsystems.share.samba.round_trip_steps import remove_hidden_share_step
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts
 from nasclustergui.subsystems.share.setup.plans import smb_setup_steps
 from nasclustergui.subsystems.share.setup.steps import unused_addresses_step
-from nasclustergui.subsystems.share.smb.restart import samba_restart_consequence
-from nasclustergui.subsystems.share.smb.round_trips import remove_hidden_share_step
 
 _LOCKED_RESOURCES = ("share", f"ceph/pools/{FAILOVER_POOL}")
 # Without its definition, the agent releases the volume before it ends.

@@ -14,8 +14,8 @@ from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node, run_checked
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.ctdb.read import CtdbAddresses, read_ctdb_addresses
-from nasclustergui.subsystems.share.failover.facts import OsdDisk, PoolFacts
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.holders.facts import OsdDisk, PoolFacts
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.setup.model import SmbSetupFacts
 from nasclustergui.subsystems.share.setup.read import read_smb_facts
 

@@ -4,7 +4,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.failover.read import FailoverFacts, with_ceph_facts
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import DRIVER
+from nasclustergui.subsystems.share.model.state import DRIVER
 from nasclustergui.subsystems.share.setup.read import read_facts_for_plan
 
 

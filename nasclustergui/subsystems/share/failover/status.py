@@ -4,9 +4,9 @@ from collections.abc import Collection
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.availability import Status, is_holder_unread, possible_holders
-from nasclustergui.subsystems.share.failover.faults import MOVING_PHASES, agent_fault
-from nasclustergui.subsystems.share.failover.model import FailoverVolume
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.failover import FailoverVolume
+from nasclustergui.subsystems.share.model.failover_faults import MOVING_PHASES, agent_fault
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.ui.theme.states import DisplayState
 
 

@@ -10,7 +10,7 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.units import format_decimal
 from nasclustergui.machines.scripts import unexpected_output_error
-from nasclustergui.subsystems.share.model import DRIVER
+from nasclustergui.subsystems.share.model.state import DRIVER
 
 FAST_MILLISECONDS = 10
 # With these, a slow OSD is soon taken for dead. One that is marked down six times in ten minutes exits.

@@ -8,13 +8,13 @@ from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.availability import possible_holders
-from nasclustergui.subsystems.share.domain.settings import volume_dns_name
+from nasclustergui.subsystems.share.config.domain import volume_dns_name
 from nasclustergui.subsystems.share.failover.columns import volume_columns
-from nasclustergui.subsystems.share.failover.faults import agent_fault, outage_reason
-from nasclustergui.subsystems.share.failover.model import FailoverVolume, failover_mount_point
 from nasclustergui.subsystems.share.failover.scrub.texts import scrub_summary
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.failover import FailoverVolume, failover_mount_point
+from nasclustergui.subsystems.share.model.failover_faults import agent_fault, outage_reason
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.subsystems.share.usage.dialogs import UsageDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader

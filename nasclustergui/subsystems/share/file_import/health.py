@@ -4,24 +4,9 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.subsystems.share.model import ImportStatus, ShareState, SmbShare, UnrepairedImport
-
-
-def import_status(state: ShareState, share: str) -> ImportStatus | None:
-    """Return None unless the share has an unfinished import."""
-    imports = (item for node in state.nodes for item in node.current_imports)
-    return next((item.status for item in imports if item.share.lower() == share.lower()), None)
-
-
-def import_status_text(status: ImportStatus) -> str:
-    return {
-        ImportStatus.NOTHING_COPIED: _("Import: nothing copied yet"),
-        ImportStatus.RUNNING: _("Import running"),
-        ImportStatus.STUCK: _("Import stuck"),
-        ImportStatus.CHECK_FAILED: _("Import: check failed"),
-        ImportStatus.FAILED: _("Import failed"),
-        ImportStatus.UNFINISHED: _("Import unfinished"),
-    }[status]
+from nasclustergui.subsystems.share.model.imports import ImportStatus, UnrepairedImport
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def unrepaired_imports(state: ShareState, share: SmbShare) -> dict[str, UnrepairedImport]:

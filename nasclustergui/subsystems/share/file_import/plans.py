@@ -19,6 +19,7 @@ from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.programs.catalog import FILE_IMPORT
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
+from nasclustergui.subsystems.share.config.validation import groups_by_bare_name
 from nasclustergui.subsystems.share.file_import import commands
 from nasclustergui.subsystems.share.file_import.model import (
     REQUIRED_CREDENTIALS,
@@ -39,8 +40,7 @@ from nasclustergui.subsystems.share.file_import.validation import (
     validate_credentials,
     validate_spec,
 )
-from nasclustergui.subsystems.share.model import DRIVER, ShareState
-from nasclustergui.subsystems.share.smb.validation import groups_by_bare_name
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
 
 _PACKAGES_BY_PROGRAM = {
     ImportSourceKind.SSH: {"rsync": "rsync", "ssh": "openssh-client"},

@@ -15,16 +15,18 @@ from nasclustergui.machines.programs.catalog import FILE_IMPORT
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.subsystems.share.access.bins import share_bin_steps
 from nasclustergui.subsystems.share.file_import import commands
-from nasclustergui.subsystems.share.file_import.health import import_status, unrepaired_imports
+from nasclustergui.subsystems.share.file_import.health import unrepaired_imports
 from nasclustergui.subsystems.share.file_import.validation import describe_destination, import_nodes
-from nasclustergui.subsystems.share.model import ImportStatus, ShareState, SmbShare, UnrepairedImport
+from nasclustergui.subsystems.share.model.imports import ImportStatus, UnrepairedImport
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 @rebuildable_from_fresh_state
 def plan_repair_import(state: ShareState, name: str, cluster: str) -> Plan:
     """It also repairs Windows ACLs where no node has the import's records any more. Raises NasError."""
     share = state.require_share(name)
-    if import_status(state, share.name) in (ImportStatus.RUNNING, ImportStatus.STUCK):
+    if state.import_status(share.name) in (ImportStatus.RUNNING, ImportStatus.STUCK):
         raise InvalidInput(_("The import is running."), hint=_("Wait for it, or cancel the run."))
     records = unrepaired_imports(state, share)
     if not records and "acl_xattr" not in share.vfs_modules:
@@ -62,7 +64,7 @@ def plan_repair_import(state: ShareState, name: str, cluster: str) -> Plan:
 def _working_node(state: ShareState, share: SmbShare, node: str) -> str:
     """An unfinished import must learn of the changes, so only its own node can make them."""
     nodes = import_nodes(state, share)
-    return node if node in nodes or import_status(state, share.name) else nodes[0]
+    return node if node in nodes or state.import_status(share.name) else nodes[0]
 
 
 def _repair_steps(state: ShareState, share: SmbShare, node: str, record: UnrepairedImport) -> list[Step]:

@@ -19,9 +19,10 @@ from nasclustergui.subsystems.share.file_import.model import (
     ImportSpec,
 )
 from nasclustergui.subsystems.share.home_folders.conflicts import has_subvolume_homes
-from nasclustergui.subsystems.share.model import ShareState, SmbShare, parse_smb_bool
-from nasclustergui.subsystems.share.permissions.model import AclKind
-from nasclustergui.subsystems.share.permissions.storage import share_storage, storage_nodes
+from nasclustergui.subsystems.share.model.permissions import AclKind
+from nasclustergui.subsystems.share.model.shares import SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.storage.acl_storage import share_storage, storage_nodes
 
 SOURCE_FORMS = r"\\SERVER\SHARE, ssh://root@HOST/PATH, /PATH"
 _QUOTES = "\"'“”„‘’"

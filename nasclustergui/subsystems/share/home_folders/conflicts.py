@@ -5,8 +5,9 @@ from collections.abc import Iterator, Sequence
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.share_volume import VolumeFeature
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.parameters import size_limit, user_limit
+from nasclustergui.subsystems.share.config.parameters import size_limit, user_limit
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def has_subvolume_homes(share: SmbShare) -> bool:

@@ -7,10 +7,11 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import AccessEffect, Consequence
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_size
+from nasclustergui.subsystems.share.config.parameters import user_limit
 from nasclustergui.subsystems.share.home_folders.usage import homes_in
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.model import ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import user_limit
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def shared_limit_warning(size_limit: int, limit_per_user: int) -> str:

@@ -9,9 +9,9 @@ from nasclustergui.machines.programs.catalog import USER_LIMITS
 from nasclustergui.machines.scripts import run_tagged_script
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
+from nasclustergui.subsystems.share.config.parameters import user_limit
 from nasclustergui.subsystems.share.home_folders.steps import TIMER, installation_steps
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.smb.parameters import user_limit
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _PRINT_MISSING = """[ -e "$1" ] && systemctl -q is-enabled "$2" && systemctl -q is-active "$2" || echo @missing
 echo @end"""

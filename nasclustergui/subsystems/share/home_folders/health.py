@@ -7,11 +7,12 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_size
+from nasclustergui.subsystems.share.config.parameters import share_purpose, user_limit
 from nasclustergui.subsystems.share.home_folders.usage import UserHome, home_report, homes_in
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.size_limits.usage import NEARLY_FULL_PERCENT
-from nasclustergui.subsystems.share.smb.model import SharePurpose
-from nasclustergui.subsystems.share.smb.parameters import share_purpose, user_limit
 
 
 def home_folder_problems(state: ShareState) -> Iterator[Problem]:

@@ -7,12 +7,13 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Risk, Step
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystem.quotas import VolumeQuotas
+from nasclustergui.subsystems.share.config.parameters import user_limit
 from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.home_folders.consequences import user_limit_consequences
 from nasclustergui.subsystems.share.home_folders.steps import apply_step, installation_steps
 from nasclustergui.subsystems.share.home_folders.usage import has_unenforced_homes, homes_in
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.parameters import user_limit
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.storage.lookup import storage_of
 
 

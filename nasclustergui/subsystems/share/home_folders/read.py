@@ -13,9 +13,11 @@ from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes, run_checked
 from nasclustergui.subsystems.share.availability import serving_nodes
-from nasclustergui.subsystems.share.model import HomeFolder, HomeFolderReport, ShareState, SmbShare
+from nasclustergui.subsystems.share.config.parameters import user_limit
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import HomeFolder, HomeFolderReport
 from nasclustergui.subsystems.share.size_limits.read import locked_command
-from nasclustergui.subsystems.share.smb.parameters import user_limit
 
 _INTERVAL_SECONDS = 30.0
 

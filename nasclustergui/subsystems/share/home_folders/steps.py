@@ -10,8 +10,8 @@ from nasclustergui.core.units import format_size
 from nasclustergui.machines.programs.catalog import USER_LIMITS
 from nasclustergui.machines.programs.steps import forced_removal_step, program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
-from nasclustergui.subsystems.share.model import USER_LIMIT_PROGRAM, SmbShare
-from nasclustergui.subsystems.share.smb.parameters import user_limit
+from nasclustergui.subsystems.share.config.parameters import user_limit
+from nasclustergui.subsystems.share.model.shares import USER_LIMIT_PROGRAM, SmbShare
 
 TIMER = "nascluster-homes.timer"
 

@@ -7,7 +7,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.home_folders.usage import UserHome, home_folders_of
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.storage.lookup import storage_of
 
 

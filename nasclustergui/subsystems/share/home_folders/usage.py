@@ -4,9 +4,11 @@ from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
-from nasclustergui.subsystems.share.model import HomeFolder, HomeFolderReport, ShareState, SmbShare
+from nasclustergui.subsystems.share.config.parameters import user_limit
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import HomeFolder, HomeFolderReport
 from nasclustergui.subsystems.share.size_limits.usage import MAX_BLOCK_BYTES, NEARLY_FULL_PERCENT, is_on_sharded_volume
-from nasclustergui.subsystems.share.smb.parameters import user_limit
 
 
 @dataclass(frozen=True)

@@ -9,10 +9,10 @@ from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import read_fresh_state, read_state
+from nasclustergui.subsystems.share.guards import require_registry_share
 from nasclustergui.subsystems.share.move.copy_plans import plan_cancel_move, plan_delete_copy
 from nasclustergui.subsystems.share.move.plans import plan_move_share
 from nasclustergui.subsystems.share.move.read import read_move_facts
-from nasclustergui.subsystems.share.smb.plans import require_registry_share
 
 
 def move(session: Session, options: Namespace) -> Exit:

@@ -6,10 +6,11 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import AccessEffect, Consequence
 from nasclustergui.core.share_volume import FailoverShareVolume
-from nasclustergui.subsystems.share.failover.consequences import durability_consequence
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.holders.consequences import durability_consequence
+from nasclustergui.subsystems.share.model.move import ShareMove, move_record
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.move.exports import moved_export
-from nasclustergui.subsystems.share.move.model import ShareMove, move_record
 from nasclustergui.subsystems.share.nfs.failover import with_volume_port
 from nasclustergui.subsystems.share.nfs.servers import require_config
 from nasclustergui.subsystems.share.storage.interface import ShareStorage

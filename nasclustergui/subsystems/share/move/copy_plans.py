@@ -8,13 +8,13 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.file_import.commands import import_id
-from nasclustergui.subsystems.share.guards import require_admin_node
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.guards import require_admin_node, require_registry_share
+from nasclustergui.subsystems.share.model.move import MoveRecord, MoveStage, ShareLocation, move_record, with_record
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.move import steps
 from nasclustergui.subsystems.share.move.exports import create_export_steps
-from nasclustergui.subsystems.share.move.model import MoveRecord, MoveStage, ShareLocation, move_record, with_record
 from nasclustergui.subsystems.share.move.validation import mount_path, require_unused
-from nasclustergui.subsystems.share.smb.plans import require_registry_share
 
 
 def can_cancel_move(share: SmbShare) -> bool:

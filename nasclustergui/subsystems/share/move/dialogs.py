@@ -8,12 +8,12 @@ from PySide6.QtWidgets import QCheckBox, QLineEdit
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.move.model import move_record
+from nasclustergui.subsystems.share.guards import require_registry_share
+from nasclustergui.subsystems.share.model.move import move_record
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.move.plans import plan_move_share
 from nasclustergui.subsystems.share.move.read import MoveFacts, read_move_facts
 from nasclustergui.subsystems.share.move.validation import default_directory, target_volumes
-from nasclustergui.subsystems.share.smb.plans import require_registry_share
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.plans.state_form import StateForm
 from nasclustergui.ui.widgets.fields import combo, side_by_side

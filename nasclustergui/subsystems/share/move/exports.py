@@ -5,9 +5,9 @@ from dataclasses import replace
 
 from nasclustergui.core.plan import Step
 from nasclustergui.subsystems.share.access.prediction import with_nfs_config
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.move.model import ShareMove, location_of
-from nasclustergui.subsystems.share.nfs.model import NfsExport
+from nasclustergui.subsystems.share.model.move import ShareMove, location_of
+from nasclustergui.subsystems.share.model.nfs import NfsExport
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.plans import plan_create_export, plan_delete_export
 from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.nfs.servers import require_config

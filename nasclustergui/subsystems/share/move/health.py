@@ -4,8 +4,9 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Resolution, Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.move.model import MoveRecord, MoveStage, move_record
+from nasclustergui.subsystems.share.model.move import MoveRecord, MoveStage, move_record
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def move_problems(state: ShareState) -> Iterator[Problem]:

@@ -12,14 +12,12 @@ from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, without_repeats
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
-from nasclustergui.subsystems.share.guards import require_admin_node, require_holder
+from nasclustergui.subsystems.share.config.parameters import share_spec, size_limit, user_limit
+from nasclustergui.subsystems.share.config.subvolumes import share_schedules
+from nasclustergui.subsystems.share.guards import require_admin_node, require_holder, require_registry_share
 from nasclustergui.subsystems.share.home_folders.plans import UserLimitChange, user_limit_change
 from nasclustergui.subsystems.share.home_folders.steps import apply_step
-from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare
-from nasclustergui.subsystems.share.move import steps
-from nasclustergui.subsystems.share.move.consequences import copy_consequences, switch_consequences
-from nasclustergui.subsystems.share.move.exports import create_export_steps, delete_export_steps, moved_export
-from nasclustergui.subsystems.share.move.model import (
+from nasclustergui.subsystems.share.model.move import (
     FORMER_PARAMETER,
     MoveRecord,
     MoveStage,
@@ -28,18 +26,22 @@ from nasclustergui.subsystems.share.move.model import (
     move_record,
     with_record,
 )
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.move import steps
+from nasclustergui.subsystems.share.move.consequences import copy_consequences, switch_consequences
+from nasclustergui.subsystems.share.move.exports import create_export_steps, delete_export_steps, moved_export
 from nasclustergui.subsystems.share.move.read import MoveFacts
 from nasclustergui.subsystems.share.move.steps import MountedLocation
 from nasclustergui.subsystems.share.move.validation import mount_path, refuse_unfinished_import, resolve_move
 from nasclustergui.subsystems.share.round_trips import VolumeRoot, new_share_steps
-from nasclustergui.subsystems.share.smb.parameters import share_spec, size_limit, user_limit
-from nasclustergui.subsystems.share.smb.plans import require_features, require_modules, require_registry_share
+from nasclustergui.subsystems.share.samba.steps import SizeLimitChange
+from nasclustergui.subsystems.share.smb.plans import require_features, require_modules
 from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
 from nasclustergui.subsystems.share.storage.conversion import convert_share
-from nasclustergui.subsystems.share.storage.interface import SizeLimitChange
 from nasclustergui.subsystems.share.storage.lookup import storage_named, storage_of
 from nasclustergui.subsystems.share.subvolumes.consequences import leftover_limit
-from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 
 
 class _Mounts(NamedTuple):

@@ -6,11 +6,11 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.backup_coverage import BackupCoverage
 from nasclustergui.subsystem.quotas import VolumeQuotas
+from nasclustergui.subsystems.share.config.parameters import share_spec
 from nasclustergui.subsystems.share.file_import.model import ImportFacts
 from nasclustergui.subsystems.share.file_import.read import read_import_facts
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.move.model import move_record
-from nasclustergui.subsystems.share.smb.parameters import share_spec
+from nasclustergui.subsystems.share.model.move import move_record
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 @dataclass(frozen=True)

@@ -14,9 +14,10 @@ from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UNIT_TIMEOUT
 from nasclustergui.subsystems.share.file_import.commands import PROGRAM, import_id
-from nasclustergui.subsystems.share.model import DRIVER, MOVE_PARAMETER
-from nasclustergui.subsystems.share.move.model import ShareLocation
-from nasclustergui.subsystems.share.smb.steps import registry_step
+from nasclustergui.subsystems.share.model.move import ShareLocation
+from nasclustergui.subsystems.share.model.shares import MOVE_PARAMETER
+from nasclustergui.subsystems.share.model.state import DRIVER
+from nasclustergui.subsystems.share.samba.steps import registry_step
 
 MOVE_TASK = "move"
 _STOP = '! systemctl is-active --quiet "$1" || systemctl stop "$1"'

@@ -5,12 +5,14 @@ from collections.abc import Iterator
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.share.availability import is_share_disabled
+from nasclustergui.subsystems.share.config.validation import refuse_internal_directory, validate_directory
 from nasclustergui.subsystems.share.file_import.model import ImportFacts
 from nasclustergui.subsystems.share.file_import.texts import unfinished_text
-from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
-from nasclustergui.subsystems.share.move.model import MoveStage, ShareLocation, ShareMove, location_of, move_record
-from nasclustergui.subsystems.share.nfs.model import NfsExport
-from nasclustergui.subsystems.share.smb.validation import refuse_internal_directory, validate_directory
+from nasclustergui.subsystems.share.model.move import MoveStage, ShareLocation, ShareMove, location_of, move_record
+from nasclustergui.subsystems.share.model.nfs import NfsExport
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.storage.lookup import shareable_volumes, storage_named
 
 _MODULES_WITH_INODE_KEYS = ("acl_tdb", "xattr_tdb", "streams_depot")

@@ -15,7 +15,8 @@ from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import read_state
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.nfs import NfsExport, Squash
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs import plans
 from nasclustergui.subsystems.share.nfs.columns import (
     ExportRow,
@@ -25,7 +26,6 @@ from nasclustergui.subsystems.share.nfs.columns import (
 )
 from nasclustergui.subsystems.share.nfs.directory import plan_set_export_owner
 from nasclustergui.subsystems.share.nfs.facts import read_setup_facts
-from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.risks import accepted_risks, lost_updates_notes
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.status_text import nfs_json

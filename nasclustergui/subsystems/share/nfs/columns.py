@@ -8,8 +8,8 @@ from nasclustergui.console.object_health import ObjectHealth
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import nfs_export_path
 from nasclustergui.machines.service_catalog import NFS_PORT
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash, UnmanagedExport
+from nasclustergui.subsystems.share.model.nfs import NfsExport, Squash, UnmanagedExport
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_text_rows
 from nasclustergui.ui.theme.states import DisplayState

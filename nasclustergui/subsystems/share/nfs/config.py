@@ -9,8 +9,8 @@ from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.internal_names import CLUSTER_LOCK
 from nasclustergui.machines.files import parse_settings
-from nasclustergui.subsystems.share.failover.model import failover_mount_point
-from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NFS_VERSIONS, NfsConfig, NfsExport, NfsServer, Squash
+from nasclustergui.subsystems.share.model.failover import failover_mount_point
+from nasclustergui.subsystems.share.model.nfs import ALL_CLIENTS, NFS_VERSIONS, NfsConfig, NfsExport, NfsServer, Squash
 
 CONFIG_FILE = "/etc/ganesha/nascluster.conf"
 EVENT_SCRIPT = "/etc/ctdb/events/legacy/09.nascluster-nfs.script"

@@ -5,10 +5,11 @@ from collections.abc import Iterable, Iterator
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.nfs import ALL_CLIENTS, NfsExport, NfsServer, NfsState, Squash
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, GRACE_SECONDS, is_edited_by_hand
 from nasclustergui.subsystems.share.nfs.failover import export_notes
-from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport, NfsServer, NfsState, Squash
 from nasclustergui.subsystems.share.nfs.risks import failover_advice
 
 

@@ -10,11 +10,11 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.share.dialogs import FactsForm
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.nfs import GANESHA_NOBODY, NfsExport, Squash
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.columns import squash_labels
 from nasclustergui.subsystems.share.nfs.directory import EVERYONE, plan_set_export_owner
 from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts, read_setup_facts
-from nasclustergui.subsystems.share.nfs.model import GANESHA_NOBODY, NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export
 from nasclustergui.subsystems.share.nfs.risk_dialogs import RiskCheckBoxes
 from nasclustergui.subsystems.share.nfs.servers import require_config

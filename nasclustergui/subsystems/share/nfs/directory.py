@@ -17,9 +17,9 @@ from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.access.consequences import access_consequences
 from nasclustergui.subsystems.share.access.prediction import with_folder_acl
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.nfs import NfsExport, Squash
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.consequences import overlapping_shares
-from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.servers import directory_node, require_config
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES
 from nasclustergui.subsystems.share.nfs.validation import MAX_ID

@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.keyvalue.central_config import NFS_VERSION_KEY, read_central_config
 from nasclustergui.subsystem import Cluster
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, render_config
 from nasclustergui.subsystems.share.nfs.plans import plan_set_volume_options
 from nasclustergui.subsystems.share.nfs.version import normalize_version, plan_set_nfs_version

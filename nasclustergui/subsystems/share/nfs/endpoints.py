@@ -8,9 +8,9 @@ from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.machines.service_catalog import NFS_PORT
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.nfs import NfsExport, NfsServer, Squash, UnmanagedExport
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT, RPCBIND_PORT
-from nasclustergui.subsystems.share.nfs.model import NfsExport, NfsServer, Squash, UnmanagedExport
 from nasclustergui.subsystems.share.probes import (
     ServiceAddress,
     directory_interval,

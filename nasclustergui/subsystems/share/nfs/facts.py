@@ -17,8 +17,8 @@ from nasclustergui.machines.programs.read import parse_status, status_arguments,
 from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystem import Cluster
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsServer
+from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsServer
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.read import read_server
 from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
 

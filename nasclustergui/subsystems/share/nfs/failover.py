@@ -13,8 +13,8 @@ from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.service_catalog import NFS_PORT
 from nasclustergui.machines.units import UNIT_TIMEOUT
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.model import UNIT, VOLUME_PORTS, NfsConfig, NfsExport
+from nasclustergui.subsystems.share.model.nfs import UNIT, VOLUME_PORTS, NfsConfig, NfsExport
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.storage.lookup import storage_named
 
 _RESTART_SERVICES = 'systemctl daemon-reload && systemctl try-restart -- "$@"'

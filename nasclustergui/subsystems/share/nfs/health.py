@@ -4,9 +4,9 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, ngettext, summarize_names
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.nfs import NfsExport, NfsServer
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
-from nasclustergui.subsystems.share.nfs.model import NfsExport, NfsServer
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers
 
 

@@ -4,10 +4,10 @@ from collections.abc import Collection, Iterator
 
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.nfs import NfsState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, is_edited_by_hand
 from nasclustergui.subsystems.share.nfs.consequences import failover_text
-from nasclustergui.subsystems.share.nfs.model import NfsState
 
 
 def nfs_impact(state: NfsState, scenario: FailureScenario) -> Iterator[FailureEffect]:

@@ -11,9 +11,10 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.access.consequences import access_consequences
 from nasclustergui.subsystems.share.access.prediction import with_nfs_config
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.config.move_guards import refuse_copy_of_share
+from nasclustergui.subsystems.share.model.nfs import NfsExport
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps
-from nasclustergui.subsystems.share.move.guards import refuse_copy_of_share
 from nasclustergui.subsystems.share.nfs.consequences import (
     clients_text,
     export_warnings,
@@ -23,20 +24,19 @@ from nasclustergui.subsystems.share.nfs.consequences import (
 )
 from nasclustergui.subsystems.share.nfs.directory import directory_consequences, directory_steps
 from nasclustergui.subsystems.share.nfs.failover import require_server_for, with_volume_port
-from nasclustergui.subsystems.share.nfs.model import NfsExport
+from nasclustergui.subsystems.share.nfs.posix_locking import posix_locking_consequences, posix_locking_steps
 from nasclustergui.subsystems.share.nfs.risks import NfsRisk, check_export_risks
 from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step, requires_restart
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
-from nasclustergui.subsystems.share.smb.round_trips import (
+from nasclustergui.subsystems.share.samba.round_trip_steps import (
     can_prepare,
     probe_account_id,
     probe_directory_step,
     unix_account_steps,
 )
-from nasclustergui.subsystems.share.smb.update_plans import posix_locking_consequences, posix_locking_steps
 from nasclustergui.subsystems.share.volume_options import (
     volume_options_consequence,
     volume_options_step,

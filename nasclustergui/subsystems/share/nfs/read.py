@@ -15,8 +15,8 @@ from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.resources import load_compact_script, resource_text
 from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
+from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsServer, NfsState, UnmanagedExport, VolumeServer
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, EVENT_SCRIPT, edited_exports, parse_config
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsServer, NfsState, UnmanagedExport, VolumeServer
 from nasclustergui.subsystems.share.nfs.syntax import find_syntax_error
 from nasclustergui.subsystems.share.nfs.unmanaged import unlisted_exports
 

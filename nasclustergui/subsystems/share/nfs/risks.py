@@ -10,8 +10,9 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystems.share.access.grants import has_access_list
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport, Squash
+from nasclustergui.subsystems.share.model.nfs import ALL_CLIENTS, NfsExport, Squash
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 class NfsRisk(StrEnum):

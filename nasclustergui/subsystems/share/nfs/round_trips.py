@@ -3,10 +3,10 @@
 from collections.abc import Collection
 from dataclasses import replace
 
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, Squash
+from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsExport, Squash
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.reserved import PROBE_DIRECTORY, probe_share_name
-from nasclustergui.subsystems.share.smb.round_trips import probe_account_id
+from nasclustergui.subsystems.share.samba.round_trip_steps import probe_account_id
 
 
 def with_probe_exports(state: ShareState, config: NfsConfig, volumes: Collection[str]) -> NfsConfig:

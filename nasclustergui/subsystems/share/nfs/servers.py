@@ -2,8 +2,8 @@
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, NfsServer
+from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsExport, NfsServer
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.storage.lookup import storage_of
 
 

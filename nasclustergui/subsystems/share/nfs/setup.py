@@ -20,7 +20,8 @@ from nasclustergui.machines.programs.catalog import NFS_EVENTS
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.service_catalog import NFS_PORT
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.nfs import UNIT, VOLUME_PORTS, NfsConfig, NfsServer
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.config import (
     CONFIG_FILE,
     EVENT_SCRIPT,
@@ -37,7 +38,6 @@ from nasclustergui.subsystems.share.nfs.facts import (
     service_files,
 )
 from nasclustergui.subsystems.share.nfs.failover import agent_update_steps, mask_step, with_needed_servers
-from nasclustergui.subsystems.share.nfs.model import UNIT, VOLUME_PORTS, NfsConfig, NfsServer
 from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step
 from nasclustergui.subsystems.share.nfs.version import parse_version

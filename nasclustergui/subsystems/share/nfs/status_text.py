@@ -5,7 +5,7 @@ from typing import Any
 from nasclustergui.console.object_health import UNASSESSED, ObjectHealth
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.objects import nfs_export_path
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.columns import mount_command
 
 

@@ -12,8 +12,8 @@ from nasclustergui.machines.files import NO_BACKUP, file_content_postcondition, 
 from nasclustergui.machines.postconditions import START_TIMEOUT
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
+from nasclustergui.subsystems.share.model.nfs import UNIT, NfsConfig, NfsExport, NfsServer
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, render_config
-from nasclustergui.subsystems.share.nfs.model import UNIT, NfsConfig, NfsExport, NfsServer
 
 LOCKED_RESOURCES = ("share/nfs",)
 

@@ -2,8 +2,8 @@
 
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.model import NfsServer, NfsState
+from nasclustergui.subsystems.share.model.nfs import NfsServer, NfsState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers
 from nasclustergui.ui.theme.states import DisplayState
 

@@ -4,7 +4,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from posixpath import normpath
 
-from nasclustergui.subsystems.share.nfs.model import UnmanagedExport
+from nasclustergui.subsystems.share.model.nfs import UnmanagedExport
 
 
 def unlisted_exports(tags: Mapping[str, Sequence[str]], served: Mapping[int, str]) -> Iterator[UnmanagedExport]:

@@ -8,9 +8,9 @@ from ipaddress import ip_network
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.share_volume import VolumeFeature
-from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, GANESHA_NOBODY, NfsExport
+from nasclustergui.subsystems.share.config.validation import refuse_internal_directory, validate_directory
+from nasclustergui.subsystems.share.model.nfs import ALL_CLIENTS, GANESHA_NOBODY, NfsExport
 from nasclustergui.subsystems.share.reserved import is_probe_share
-from nasclustergui.subsystems.share.smb.validation import refuse_internal_directory, validate_directory
 
 MAX_ID = 2**31 - 1  # Of users and groups
 

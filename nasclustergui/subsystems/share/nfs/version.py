@@ -9,9 +9,9 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.keyvalue.central_config import NFS_VERSION_KEY
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.nfs import NFS_VERSIONS, NfsExport
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.consequences import clients_text, failover_text, overwrite_warnings
-from nasclustergui.subsystems.share.nfs.model import NFS_VERSIONS, NfsExport
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step
 

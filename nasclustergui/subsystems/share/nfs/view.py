@@ -11,7 +11,7 @@ from nasclustergui.core.objects import (
 )
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.columns import ExportRow, export_columns, export_rows, mount_command
 from nasclustergui.subsystems.share.nfs.consequences import stale_content_warning
 from nasclustergui.subsystems.share.table import ShareStateTable

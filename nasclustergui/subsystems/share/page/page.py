@@ -11,20 +11,20 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.object_status import NO_FAULTS, ObjectStatuses
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import exact_time
+from nasclustergui.subsystems.share.config.accounts import smb_users
 from nasclustergui.subsystems.share.ctdb.view import ShareNodesTable
 from nasclustergui.subsystems.share.failover.view import FailoverVolumesTable
 from nasclustergui.subsystems.share.guards import sessions_read_error
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.view import ExportsTable
 from nasclustergui.subsystems.share.overview import availability_text, version
+from nasclustergui.subsystems.share.page.shares_table import SharesTable
 from nasclustergui.subsystems.share.search import tab_titles
 from nasclustergui.subsystems.share.sessions.view import OpenFilesTable, SessionsTable
 from nasclustergui.subsystems.share.smb.plans import require_registry_node
-from nasclustergui.subsystems.share.smb.view import SharesTable
 from nasclustergui.subsystems.share.subvolumes.view import SnapshotsTable
 from nasclustergui.subsystems.share.texts import session_count_text
-from nasclustergui.subsystems.share.users.model import smb_users
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import ServicePage

@@ -7,30 +7,21 @@ from typing import Any
 
 from nasclustergui.core.access.native_mounts import MOUNT_ACCESS_OPTIONS
 from nasclustergui.core.command import Result
-from nasclustergui.subsystems.share.changes.model import ChangeCollector
-from nasclustergui.subsystems.share.model import (
-    AnnouncerFault,
-    FailedImport,
-    ImportStatus,
-    LocalGroup,
-    LocalUser,
-    LoginRefusal,
-    PoolVolume,
-    RecycleCleaner,
-    RejectedSetting,
-    SambaAccount,
-    ShareDirectory,
-    SmbShare,
-    UnfinishedImport,
-    UnrepairedImport,
-    find_parameter,
-    parse_smb_bool,
+from nasclustergui.subsystems.share.config.parameters import (
+    ALLOW_EXECUTE,
+    has_application_defaults,
+    has_former_file_modes,
 )
+from nasclustergui.subsystems.share.config.workloads import STRICT_RENAME
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, LocalUser, LoginRefusal, SambaAccount
+from nasclustergui.subsystems.share.model.changes import ChangeCollector
+from nasclustergui.subsystems.share.model.imports import FailedImport, ImportStatus, UnfinishedImport, UnrepairedImport
+from nasclustergui.subsystems.share.model.nodes import AnnouncerFault, RecycleCleaner, RejectedSetting, ShareDirectory
+from nasclustergui.subsystems.share.model.shares import SmbShare, find_parameter, parse_smb_bool
+from nasclustergui.subsystems.share.model.volumes import PoolVolume
 from nasclustergui.subsystems.share.parse.failure import failure_text
 from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl, parse_share_acls
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, is_probe_share
-from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE, has_application_defaults, has_former_file_modes
-from nasclustergui.subsystems.share.tuning.profiles import STRICT_RENAME
 
 Sections = dict[str, dict[str, str]]
 

@@ -4,7 +4,7 @@ import re
 import zlib
 from collections import Counter, defaultdict
 
-from nasclustergui.subsystems.share.model import OpenFile
+from nasclustergui.subsystems.share.model.sessions import OpenFile
 
 Process = tuple[int, int]  # CTDB's node number and the process ID
 

@@ -6,7 +6,7 @@ from functools import reduce
 from operator import or_
 from typing import Any
 
-from nasclustergui.subsystems.share.permissions.model import MASK, OTHER, OWNER, OWNING_GROUP, Acl, AclEntry
+from nasclustergui.subsystems.share.model.permissions import MASK, OTHER, OWNER, OWNING_GROUP, Acl, AclEntry
 
 _SECTION = re.compile(r"^\[(.*)\]\n((?:.+\n)+)", re.MULTILINE)
 _ENTRY = re.compile(r"ACL:(S-[\d-]+):(ALLOWED|DENIED)/0x0/(READ|CHANGE|FULL|0x[0-9a-fA-F]+|[RWXDPO]*)$", re.MULTILINE)

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
-from nasclustergui.subsystems.share.model import OpenFile, SmbSession
+from nasclustergui.subsystems.share.model.sessions import OpenFile, SmbSession
 from nasclustergui.subsystems.share.parse.lock_tables import Process, parse_lock_tables
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT
 

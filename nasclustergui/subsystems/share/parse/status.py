@@ -6,18 +6,11 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from nasclustergui.core.command import Result
-from nasclustergui.subsystems.share.failover.model import VolumeAgent, failover_mount_point
-from nasclustergui.subsystems.share.failover.parse import parse_agents
-from nasclustergui.subsystems.share.model import (
-    Ctdb,
-    CtdbFlag,
-    CtdbMember,
-    FailedCheck,
-    MountOrigin,
-    PublicAddress,
-    VolumeMount,
-)
+from nasclustergui.subsystems.share.model.ctdb import Ctdb, CtdbFlag, CtdbMember, FailedCheck, PublicAddress
+from nasclustergui.subsystems.share.model.failover import VolumeAgent, failover_mount_point
+from nasclustergui.subsystems.share.model.volumes import MountOrigin, VolumeMount
 from nasclustergui.subsystems.share.mounts import CACHE_OPTIONS, mount_point, volume_of_mount
+from nasclustergui.subsystems.share.parse.failover import parse_agents
 from nasclustergui.subsystems.share.parse.failure import failure_text
 
 _MEMBER = re.compile(r"^pnn:(\d+) +(\S+) +(\S+)( \(THIS NODE\))?", re.MULTILINE)

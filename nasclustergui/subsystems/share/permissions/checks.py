@@ -11,9 +11,9 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.remote.node import Nodes
-from nasclustergui.subsystems.share.permissions.model import Acl, AclStorage
+from nasclustergui.subsystems.share.config.acl_texts import acl_text
+from nasclustergui.subsystems.share.model.permissions import Acl, AclStorage
 from nasclustergui.subsystems.share.permissions.read import read_acls
-from nasclustergui.subsystems.share.permissions.texts import acl_text
 
 
 def _as_json(kind: type) -> TextFormat:

@@ -16,10 +16,12 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import read_configured_state
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.permissions import editing, model
+from nasclustergui.subsystems.share.config.acl_texts import level_of, summary_text
+from nasclustergui.subsystems.share.model import permissions as model
+from nasclustergui.subsystems.share.model.permissions import Acl, AclEntry, AclKind, Permissions
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.permissions import editing
 from nasclustergui.subsystems.share.permissions.columns import acl_columns, acl_rows, decision_title
-from nasclustergui.subsystems.share.permissions.model import Acl, AclEntry, AclKind, Permissions
 from nasclustergui.subsystems.share.permissions.plans import plan_install_bindings, plan_set_permissions
 from nasclustergui.subsystems.share.permissions.precaution import read_volume_snapshots
 from nasclustergui.subsystems.share.permissions.read import (
@@ -28,7 +30,6 @@ from nasclustergui.subsystems.share.permissions.read import (
     read_permissions,
     with_group_prefix,
 )
-from nasclustergui.subsystems.share.permissions.texts import level_of, summary_text
 from nasclustergui.ui.tables.columns import build_text_rows
 
 

@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.permissions.model import AccessDecision, Acl, AclEntry, Operation
-from nasclustergui.subsystems.share.permissions.texts import rights_text, scope_text, trustee_label, type_text
+from nasclustergui.subsystems.share.config.acl_texts import rights_text, scope_text, trustee_label, type_text
+from nasclustergui.subsystems.share.model.permissions import AccessDecision, Acl, AclEntry, Operation
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
 

@@ -8,7 +8,7 @@ from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
 from nasclustergui.core.node_library import bundle_script, bundled_script
 from nasclustergui.core.resources import resource_text
-from nasclustergui.subsystems.share.permissions.model import Acl, AclStorage, KeptPermissions
+from nasclustergui.subsystems.share.model.permissions import Acl, AclStorage, KeptPermissions
 
 BINDINGS_PACKAGE = "python3-samba"
 BINDINGS_MISSING_STATUS = 3

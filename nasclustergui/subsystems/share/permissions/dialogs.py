@@ -15,10 +15,10 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.text import printable
 from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
+from nasclustergui.subsystems.share.config.accounts import smb_groups, smb_users
+from nasclustergui.subsystems.share.config.acl_texts import level_labels, level_of, scope_text, summary_text
 from nasclustergui.subsystems.share.domain.search_dialog import add_domain_search
-from nasclustergui.subsystems.share.permissions import editing
-from nasclustergui.subsystems.share.permissions.columns import AclRow, acl_columns, acl_rows, decision_title
-from nasclustergui.subsystems.share.permissions.model import (
+from nasclustergui.subsystems.share.model.permissions import (
     LEVELS,
     MASK,
     PROTECTED,
@@ -31,6 +31,8 @@ from nasclustergui.subsystems.share.permissions.model import (
     EffectiveAccess,
     Permissions,
 )
+from nasclustergui.subsystems.share.permissions import editing
+from nasclustergui.subsystems.share.permissions.columns import AclRow, acl_columns, acl_rows, decision_title
 from nasclustergui.subsystems.share.permissions.plans import plan_install_bindings, plan_set_permissions
 from nasclustergui.subsystems.share.permissions.precaution import read_volume_snapshots
 from nasclustergui.subsystems.share.permissions.read import (
@@ -39,10 +41,8 @@ from nasclustergui.subsystems.share.permissions.read import (
     read_permissions,
     with_group_prefix,
 )
-from nasclustergui.subsystems.share.permissions.storage import normalize_path, storage_nodes
-from nasclustergui.subsystems.share.permissions.texts import level_labels, level_of, scope_text, summary_text
+from nasclustergui.subsystems.share.storage.acl_storage import normalize_path, storage_nodes
 from nasclustergui.subsystems.share.table import ShareDialogContext
-from nasclustergui.subsystems.share.users.model import smb_groups, smb_users
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.jobs.background_reader import LatestQuery

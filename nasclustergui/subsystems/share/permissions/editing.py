@@ -8,7 +8,7 @@ from operator import or_
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.permissions.model import (
+from nasclustergui.subsystems.share.model.permissions import (
     AUTO_INHERITED,
     CREATOR_GROUP,
     CREATOR_OWNER,

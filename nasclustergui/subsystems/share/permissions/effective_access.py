@@ -7,9 +7,8 @@ from pathlib import PurePosixPath
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.share_volume import VolumeFeature
-from nasclustergui.subsystems.share.model import parse_smb_bool
-from nasclustergui.subsystems.share.permissions.acl_evaluation import check_posix_acl, check_windows_acl
-from nasclustergui.subsystems.share.permissions.model import (
+from nasclustergui.subsystems.share.config.acl_evaluation import check_posix_acl, check_windows_acl
+from nasclustergui.subsystems.share.model.permissions import (
     OWNER_RIGHTS,
     OWNING_GROUP,
     AccessDecision,
@@ -21,6 +20,7 @@ from nasclustergui.subsystems.share.permissions.model import (
     ShareLogin,
     UserIdentity,
 )
+from nasclustergui.subsystems.share.model.shares import parse_smb_bool
 from nasclustergui.subsystems.share.permissions.share_rules import ShareRules
 
 _FOLDER_OPERATIONS = (Operation.LIST, Operation.CREATE_FILES, Operation.CREATE_FOLDERS)

@@ -13,8 +13,8 @@ from nasclustergui.core.plan import AccessEffect, Consequence, bullet_list
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.share.access.grants import indirect_grants
 from nasclustergui.subsystems.share.access.routes import EntryPoint, entry_points
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.permissions.model import (
+from nasclustergui.subsystems.share.config.acl_texts import rights_text, scope_text, trustee_label
+from nasclustergui.subsystems.share.model.permissions import (
     INHERITED,
     MASK,
     OWNER,
@@ -24,7 +24,8 @@ from nasclustergui.subsystems.share.permissions.model import (
     AclKind,
     Permissions,
 )
-from nasclustergui.subsystems.share.permissions.texts import rights_text, scope_text, trustee_label
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def acl_gain_consequences(state: ShareState, share: SmbShare, folder: Permissions, acl: Acl) -> Iterator[Consequence]:

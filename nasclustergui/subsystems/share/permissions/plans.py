@@ -15,13 +15,11 @@ from nasclustergui.core.text import printable
 from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
 from nasclustergui.subsystems.share.access.bins import folder_bin_steps
+from nasclustergui.subsystems.share.config.acl_texts import acl_text
+from nasclustergui.subsystems.share.config.affected import endpoints_sharing_files
+from nasclustergui.subsystems.share.config.versions import reads_snapshots_directly
 from nasclustergui.subsystems.share.guards import require_admin_node
-from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare
-from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
-from nasclustergui.subsystems.share.permissions.checks import FolderHasAcl
-from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE, acl_command
-from nasclustergui.subsystems.share.permissions.gains import acl_gain_consequences, acl_loss_consequences
-from nasclustergui.subsystems.share.permissions.model import (
+from nasclustergui.subsystems.share.model.permissions import (
     INHERITABLE,
     NO_PROPAGATE,
     Acl,
@@ -30,11 +28,14 @@ from nasclustergui.subsystems.share.permissions.model import (
     KeptPermissions,
     Permissions,
 )
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
+from nasclustergui.subsystems.share.permissions.checks import FolderHasAcl
+from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE, acl_command
+from nasclustergui.subsystems.share.permissions.gains import acl_gain_consequences, acl_loss_consequences
 from nasclustergui.subsystems.share.permissions.precaution import Precaution, plan_precaution
-from nasclustergui.subsystems.share.permissions.storage import share_storage, storage_nodes
-from nasclustergui.subsystems.share.permissions.texts import acl_text
-from nasclustergui.subsystems.share.smb.affected import endpoints_sharing_files
-from nasclustergui.subsystems.share.storage.version_parameters import reads_snapshots_directly
+from nasclustergui.subsystems.share.storage.acl_storage import share_storage, storage_nodes
 
 
 @rebuildable_from_fresh_state

@@ -10,7 +10,8 @@ from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.volume_snapshots import VolumeSnapshots
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subvolumes.plans import plan_create_snapshot
 
 SNAPSHOT_LABEL = "before-permissions"

@@ -15,16 +15,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
 from nasclustergui.machines.scripts import run_revised_script, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
+from nasclustergui.subsystems.share.config.validation import groups_by_bare_name
 from nasclustergui.subsystems.share.domain.status import require_working_membership
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.permissions.commands import (
-    BINDINGS_MISSING_STATUS,
-    BINDINGS_PACKAGE,
-    accounts_command,
-    acl_command,
-)
-from nasclustergui.subsystems.share.permissions.effective_access import effective_access
-from nasclustergui.subsystems.share.permissions.model import (
+from nasclustergui.subsystems.share.model.permissions import (
     SPECIAL_NAMES,
     AclKind,
     AclStorage,
@@ -34,9 +27,16 @@ from nasclustergui.subsystems.share.permissions.model import (
     Permissions,
     ShareLogin,
 )
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.permissions.commands import (
+    BINDINGS_MISSING_STATUS,
+    BINDINGS_PACKAGE,
+    accounts_command,
+    acl_command,
+)
+from nasclustergui.subsystems.share.permissions.effective_access import effective_access
 from nasclustergui.subsystems.share.permissions.share_rules import ShareRules
-from nasclustergui.subsystems.share.permissions.storage import normalize_path, share_storage, storage_nodes
-from nasclustergui.subsystems.share.smb.validation import groups_by_bare_name
+from nasclustergui.subsystems.share.storage.acl_storage import normalize_path, share_storage, storage_nodes
 
 _EARLIER_ACCOUNTS_DIGESTS = ("86679f301471b9b7",)
 _EARLIER_ACL_DIGESTS = (

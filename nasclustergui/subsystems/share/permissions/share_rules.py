@@ -5,14 +5,15 @@ from dataclasses import dataclass, replace
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.model import ShareNode, SmbShare, parse_smb_bool
-from nasclustergui.subsystems.share.permissions.model import (
+from nasclustergui.subsystems.share.config.parameters import USER_LISTS, parse_list
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.permissions import (
     AccessDecision,
     DomainAccountStatus,
     ShareLogin,
     UserIdentity,
 )
-from nasclustergui.subsystems.share.smb.parameters import USER_LISTS, parse_list
+from nasclustergui.subsystems.share.model.shares import SmbShare, parse_smb_bool
 
 # Their effect depends on the client, on the time or on a program.
 _UNEVALUATED = (

@@ -12,9 +12,9 @@ from nasclustergui.core.plan import Consequence, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds, unit_is_active
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
-from nasclustergui.subsystems.share.model import DRIVER, ShareState
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
-from nasclustergui.subsystems.share.setup.steps import wait_until_healthy_step
+from nasclustergui.subsystems.share.samba.ctdb_health import wait_until_healthy_step
 
 _RESTART = (
     "net cache flush && systemctl try-restart smbd && { ! systemctl is-active winbind || systemctl restart winbind; }"

@@ -8,11 +8,12 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Step
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.share.domain import settings
-from nasclustergui.subsystems.share.domain.model import DomainFacts, DomainJoinSpec
+from nasclustergui.subsystems.share.config import domain as settings
 from nasclustergui.subsystems.share.domain.plans import plan_join_domain
 from nasclustergui.subsystems.share.guards import require_admin_node
-from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState
+from nasclustergui.subsystems.share.model.domain import DomainFacts, DomainJoinSpec
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
 
 

@@ -7,8 +7,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.model import ShareNode
-from nasclustergui.subsystems.share.users.steps import reserve_ids_steps
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.samba.account_steps import reserve_ids_steps
 from nasclustergui.subsystems.share.users.validation import choose_id
 
 SKIPPED_IDS = 1000

@@ -7,11 +7,11 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.share.model import ShareNode
+from nasclustergui.subsystems.share.config.accounts import NON_SYSTEM_ID_RANGE, is_id_reservation
+from nasclustergui.subsystems.share.model.nodes import ShareNode
 from nasclustergui.subsystems.share.recovery.domain import maps_same_ids, other_owners_title
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
-from nasclustergui.subsystems.share.users.model import NON_SYSTEM_ID_RANGE, is_id_reservation
-from nasclustergui.subsystems.share.users.steps import reserve_ids_steps
+from nasclustergui.subsystems.share.samba.account_steps import reserve_ids_steps
 
 
 def owner_steps(

@@ -8,10 +8,12 @@ from enum import StrEnum
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.share_volume import FAILOVER_ROOT, GLUSTER_ROOT, share_volume_at
-from nasclustergui.subsystems.share.model import ShareNode, SmbShare, VolumeMount, parse_smb_bool
+from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsExport
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model.volumes import VolumeMount
 from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, parse_config
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport
 from nasclustergui.subsystems.share.parse.config import inherited_parameters, parse_sections
 from nasclustergui.subsystems.share.recovery.unix_accounts import FormerAccounts, parse_former_accounts
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, is_probe_share

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.snapshot_schedules import SnapshotSchedule
-from nasclustergui.subsystems.share.model import SmbShare
-from nasclustergui.subsystems.share.subvolumes.parameters import SCHEDULES, format_schedules, subvolume_name
+from nasclustergui.subsystems.share.config.subvolumes import SCHEDULES, format_schedules, subvolume_name
+from nasclustergui.subsystems.share.model.shares import SmbShare
 
 
 def with_volume_schedules(shares: Iterable[SmbShare], schedules: Sequence[SnapshotSchedule]) -> tuple[SmbShare, ...]:

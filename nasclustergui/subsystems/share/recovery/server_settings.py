@@ -9,13 +9,15 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, bullet_list
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.announcements.model import ANNOUNCE_PARAMETER, AnnouncerFacts
+from nasclustergui.subsystems.share.config.parameters import is_required
 from nasclustergui.subsystems.share.guards import require_admin_node
-from nasclustergui.subsystems.share.model import ShareNode, ShareState, parse_smb_bool
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import parse_smb_bool
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.parse.config import inherited_parameters
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
+from nasclustergui.subsystems.share.samba.steps import global_parameter_step
 from nasclustergui.subsystems.share.server.plans import plan_change_smb_server
-from nasclustergui.subsystems.share.smb.parameters import is_required
-from nasclustergui.subsystems.share.smb.steps import global_parameter_step
 
 _SIGNING = "server signing"
 _MACOS_ACLS = "fruit:nfs_aces"

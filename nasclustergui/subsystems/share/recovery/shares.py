@@ -10,38 +10,40 @@ from nasclustergui.core.plan import Consequence, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.changes.parameters import has_change_log
-from nasclustergui.subsystems.share.changes.steps import change_log_steps
-from nasclustergui.subsystems.share.failover.local_locks import clustered_lock_steps
+from nasclustergui.subsystems.share.config.change_log import has_change_log
+from nasclustergui.subsystems.share.config.parameters import share_spec
+from nasclustergui.subsystems.share.config.subvolumes import share_schedules
+from nasclustergui.subsystems.share.config.versions import checked_version_changes
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
+from nasclustergui.subsystems.share.holders.local_locks import clustered_lock_steps
 from nasclustergui.subsystems.share.home_folders.conflicts import has_subvolume_homes
 from nasclustergui.subsystems.share.home_folders.steps import installation_steps_for
-from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare, VolumeMount
+from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsExport, NfsState
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.model.volumes import VolumeMount
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps
 from nasclustergui.subsystems.share.nfs.directory import directory_steps
 from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts
 from nasclustergui.subsystems.share.nfs.failover import require_server_for, with_needed_servers, with_volume_port
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, NfsState
 from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
 from nasclustergui.subsystems.share.nfs.setup import node_steps, node_warnings
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
 from nasclustergui.subsystems.share.round_trips import enable_steps
-from nasclustergui.subsystems.share.smb.bin_guard import missing_guard_steps
-from nasclustergui.subsystems.share.smb.parameters import share_spec
-from nasclustergui.subsystems.share.smb.plans import require_modules, require_registry_node
-from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps_for
-from nasclustergui.subsystems.share.smb.round_trips import can_prepare
-from nasclustergui.subsystems.share.smb.steps import (
+from nasclustergui.subsystems.share.samba.bin_cleaner import cleaner_steps_for
+from nasclustergui.subsystems.share.samba.bin_guard import missing_guard_steps
+from nasclustergui.subsystems.share.samba.change_log_steps import change_log_steps
+from nasclustergui.subsystems.share.samba.round_trip_steps import can_prepare
+from nasclustergui.subsystems.share.samba.steps import (
     directory_step,
     disconnect_steps,
     registry_step,
     store_share_command,
 )
+from nasclustergui.subsystems.share.smb.plans import require_modules, require_registry_node
 from nasclustergui.subsystems.share.storage.lookup import storage_of
-from nasclustergui.subsystems.share.storage.version_parameters import checked_version_changes
-from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 from nasclustergui.subsystems.share.subvolumes.steps import missing_installation_steps
 from nasclustergui.subsystems.share.versions.steps import missing_version_service_steps
 from nasclustergui.subsystems.share.volume_options import volume_options_step

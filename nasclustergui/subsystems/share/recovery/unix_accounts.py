@@ -6,9 +6,10 @@ from dataclasses import dataclass, replace
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, ShareNode
-from nasclustergui.subsystems.share.users.model import is_id_reservation
-from nasclustergui.subsystems.share.users.steps import ensure_accounts_steps
+from nasclustergui.subsystems.share.config.accounts import is_id_reservation
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, LocalUser
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.samba.account_steps import ensure_accounts_steps
 
 READ_ACCOUNTS = shell(
     "sed 's/^/@user /' /etc/passwd && sed 's/^/@group /' /etc/group && echo @end"

@@ -7,12 +7,13 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence
 from nasclustergui.core.share_volume import VolumeFeature
-from nasclustergui.subsystems.share.failover.consequences import address_consequence
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.config.parameters import edited_parameters, share_spec, size_limit, user_limit
+from nasclustergui.subsystems.share.holders.consequences import address_consequence
+from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsExport
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.failover import with_volume_port
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
-from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec, size_limit, user_limit
 from nasclustergui.subsystems.share.storage.conversion import convert_share
 
 

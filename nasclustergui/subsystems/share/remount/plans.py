@@ -16,11 +16,12 @@ from nasclustergui.subsystems.share.cache_health import caching_mounts, manual_r
 from nasclustergui.subsystems.share.checks import MountIsUncached
 from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.impact import impact
-from nasclustergui.subsystems.share.model import DRIVER, MountOrigin, ShareState, VolumeMount
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.model.volumes import MountOrigin, VolumeMount
 from nasclustergui.subsystems.share.mounts import UNCACHED_OPTIONS, mount_steps, mount_unit
 from nasclustergui.subsystems.share.power import pause_consequence
+from nasclustergui.subsystems.share.samba.ctdb_health import wait_until_healthy_step
 from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
-from nasclustergui.subsystems.share.setup.steps import wait_until_healthy_step
 from nasclustergui.subsystems.share.volume_options import cache_corrections, cache_corrections_step
 
 

@@ -14,16 +14,16 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.session.profile_driver import profile_step
 from nasclustergui.subsystems.share.announcements.model import is_announced
 from nasclustergui.subsystems.share.announcements.steps import removal_steps
-from nasclustergui.subsystems.share.changes.steps import change_log_removal_step
 from nasclustergui.subsystems.share.domain.dns_renewal import dns_renewal_removal_step
 from nasclustergui.subsystems.share.guards import unreadable_members_text
 from nasclustergui.subsystems.share.home_folders.steps import program_removal_step
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.setup import removal_step
+from nasclustergui.subsystems.share.samba.bin_guard import guard_removal_step
+from nasclustergui.subsystems.share.samba.change_log_steps import change_log_removal_step
 from nasclustergui.subsystems.share.setup.model import SmbNodeFacts, SmbSetupFacts
 from nasclustergui.subsystems.share.setup.steps import leave_steps
-from nasclustergui.subsystems.share.smb.bin_guard import guard_removal_step
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 from nasclustergui.subsystems.share.versions.steps import version_service_removal_step
 

@@ -14,10 +14,10 @@ from nasclustergui.machines.firewall.steps import firewall_warnings
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.announcements.model import ANNOUNCE_PARAMETER, AnnouncerFacts, is_announced
 from nasclustergui.subsystems.share.announcements.steps import PORT_RULES, removal_steps, verified_setup_steps
+from nasclustergui.subsystems.share.config.parameters import is_required, share_spec
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
-from nasclustergui.subsystems.share.model import DRIVER, ShareState
-from nasclustergui.subsystems.share.smb.parameters import is_required, share_spec
-from nasclustergui.subsystems.share.smb.steps import global_parameter_step
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.samba.steps import global_parameter_step
 
 _SIGNING = "server signing"
 _IS_LOADED = """[ "$(testparm -s --section-name=global --parameter-name="$1" 2>/dev/null)" = "$2" ] ||

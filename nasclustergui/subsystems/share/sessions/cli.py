@@ -11,7 +11,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import print_problems, read_state
 from nasclustergui.subsystems.share.guards import sessions_read_error
-from nasclustergui.subsystems.share.model import ShareState, SmbSession
+from nasclustergui.subsystems.share.model.sessions import SmbSession
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions.columns import file_columns, session_columns
 from nasclustergui.subsystems.share.sessions.model import FileHandle, file_handles
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session

@@ -1,7 +1,7 @@
 """The columns of the tables of sessions and open files."""
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.subsystems.share.model import SmbSession
+from nasclustergui.subsystems.share.model.sessions import SmbSession
 from nasclustergui.subsystems.share.sessions.model import FileHandle
 from nasclustergui.subsystems.share.texts import client_text
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind

@@ -8,7 +8,7 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.plan import Consequence
 from nasclustergui.core.text import printable
-from nasclustergui.subsystems.share.model import SmbSession
+from nasclustergui.subsystems.share.model.sessions import SmbSession
 from nasclustergui.subsystems.share.texts import client_text
 
 _MAX_NAMED_LOCKS = 10

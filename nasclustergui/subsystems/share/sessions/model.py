@@ -3,7 +3,9 @@
 from dataclasses import replace
 from typing import NamedTuple
 
-from nasclustergui.subsystems.share.model import OpenFile, ShareState, SmbSession, SmbShare
+from nasclustergui.subsystems.share.model.sessions import OpenFile, SmbSession
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 class FileHandle(NamedTuple):

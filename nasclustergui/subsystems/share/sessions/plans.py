@@ -11,7 +11,8 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.share.checks import SessionOrFileClosed
 from nasclustergui.subsystems.share.guards import sessions_read_error
-from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbSession
+from nasclustergui.subsystems.share.model.sessions import SmbSession
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
 from nasclustergui.subsystems.share.sessions.model import file_handles
 from nasclustergui.subsystems.share.texts import client_text, connected_clients_text, unsaved_files_text
 

@@ -11,7 +11,8 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.remote.node import Nodes
-from nasclustergui.subsystems.share.model import ShareState, SmbSession
+from nasclustergui.subsystems.share.model.sessions import SmbSession
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.query import POLL_TIMEOUT, read_sessions
 
 FILES_PER_SECOND = 30  # Open files that the polls read on average. smbstatus needs about 1 ms for each.

@@ -8,12 +8,14 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.node_library import bundled_script
 from nasclustergui.core.plan import AccessEffect, Consequence, Step
+from nasclustergui.subsystems.share.config.admission import admitted_users, list_entries, writing_users
+from nasclustergui.subsystems.share.config.host_rules import admits_address
+from nasclustergui.subsystems.share.config.parameters import share_spec
 from nasclustergui.subsystems.share.guards import require_admin_node, sessions_read_error
-from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbSession, SmbShare
-from nasclustergui.subsystems.share.smb.access import admitted_users, list_entries, writing_users
-from nasclustergui.subsystems.share.smb.host_rules import admits_address
-from nasclustergui.subsystems.share.smb.parameters import share_spec
-from nasclustergui.subsystems.share.smb.steps import disconnect_steps, smbd_message_steps
+from nasclustergui.subsystems.share.model.sessions import SmbSession
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.samba.steps import disconnect_steps, smbd_message_steps
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 
 

@@ -9,7 +9,9 @@ from nasclustergui.core.objects import (
 )
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.guards import sessions_read_error
-from nasclustergui.subsystems.share.model import ShareState, SmbSession, SmbShare
+from nasclustergui.subsystems.share.model.sessions import SmbSession
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions.columns import file_columns, session_columns
 from nasclustergui.subsystems.share.sessions.model import FileHandle, file_handles, file_handles_in
 from nasclustergui.subsystems.share.table import ShareStateTable

@@ -10,7 +10,7 @@ from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.domain.cli import read_login
-from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
+from nasclustergui.subsystems.share.model.domain import DomainJoinSpec
 from nasclustergui.subsystems.share.setup.domain import DomainLoginRequired
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb

@@ -5,7 +5,7 @@ from ipaddress import IPv4Interface
 
 from nasclustergui.core.failover_volumes import CTDB_LOCK_OBJECT, FAILOVER_CEPH_USER, FAILOVER_POOL
 from nasclustergui.core.internal_names import CLUSTER_LOCK
-from nasclustergui.subsystems.share.failover.local_locks import LOCAL_LOCK_PARAMETERS
+from nasclustergui.subsystems.share.holders.local_locks import LOCAL_LOCK_PARAMETERS
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts
 

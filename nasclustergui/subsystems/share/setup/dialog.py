@@ -9,7 +9,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.domain.login_fields import DomainLoginFields
-from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
+from nasclustergui.subsystems.share.model.domain import DomainJoinSpec
 from nasclustergui.subsystems.share.setup.domain import must_join_text
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbSetupFacts
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb

@@ -9,13 +9,14 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Step, sharing_earlier_undo
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.domain import settings, steps, validation
+from nasclustergui.subsystems.share.config import domain as settings
+from nasclustergui.subsystems.share.domain import steps, validation
 from nasclustergui.subsystems.share.domain.commands import python_command
 from nasclustergui.subsystems.share.domain.consequences import dns_consequence
 from nasclustergui.subsystems.share.domain.dns_renewal import dns_renewal_steps
 from nasclustergui.subsystems.share.domain.faults import require_usable_domain
-from nasclustergui.subsystems.share.domain.model import DOMAIN_PACKAGES, DomainJoinSpec
-from nasclustergui.subsystems.share.model import ShareNode
+from nasclustergui.subsystems.share.model.domain import DOMAIN_PACKAGES, DomainJoinSpec
+from nasclustergui.subsystems.share.model.nodes import ShareNode
 from nasclustergui.subsystems.share.setup.model import (
     UNFINISHED_SETUP_BACKUP_DIR,
     SmbClusterSpec,

@@ -11,7 +11,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import DAEMON_RELOAD
 from nasclustergui.remote.node import Nodes, run_checked
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.setup.config import DROP_IN_FILE, LOG_FILTER, SOCKET_DIRECTORY
 
 _SECTION = "[Service]\n"

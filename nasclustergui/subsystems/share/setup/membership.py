@@ -10,8 +10,8 @@ from nasclustergui.core.profile import NodeRole
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.announcements.model import is_announced
 from nasclustergui.subsystems.share.announcements.steps import removal_steps
-from nasclustergui.subsystems.share.changes.parameters import has_change_log
-from nasclustergui.subsystems.share.changes.steps import last_copy_step
+from nasclustergui.subsystems.share.config.change_log import has_change_log
+from nasclustergui.subsystems.share.samba.change_log_steps import last_copy_step
 from nasclustergui.subsystems.share.setup import steps
 from nasclustergui.subsystems.share.setup.config import NODES_FILE
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbSetupFacts

@@ -9,9 +9,11 @@ from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.core.profile import Profile
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts
-from nasclustergui.subsystems.share.domain.model import DomainLookup
-from nasclustergui.subsystems.share.failover.facts import HolderFacts
-from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, ShareNode, ShareState
+from nasclustergui.subsystems.share.holders.facts import HolderFacts
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, LocalUser
+from nasclustergui.subsystems.share.model.domain import DomainLookup
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.facts import NfsCandidate
 
 DEFAULT_NAME = "NAS"

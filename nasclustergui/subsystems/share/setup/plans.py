@@ -14,21 +14,21 @@ from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.announcements.steps import member_announcer_steps
-from nasclustergui.subsystems.share.changes.steps import new_member_log_steps
-from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
-from nasclustergui.subsystems.share.failover.facts import PACKAGES as FAILOVER_PACKAGES
-from nasclustergui.subsystems.share.failover.steps import failover_member_steps
-from nasclustergui.subsystems.share.failover.validation import require_capable_holder
+from nasclustergui.subsystems.share.holders.facts import PACKAGES as FAILOVER_PACKAGES
+from nasclustergui.subsystems.share.holders.steps import failover_member_steps
+from nasclustergui.subsystems.share.holders.validation import require_capable_holder
 from nasclustergui.subsystems.share.home_folders.steps import installation_steps_for
+from nasclustergui.subsystems.share.model.domain import DomainJoinSpec
 from nasclustergui.subsystems.share.mounts import mount_steps, unmount_command
-from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
+from nasclustergui.subsystems.share.samba.account_steps import copy_accounts_steps
+from nasclustergui.subsystems.share.samba.bin_cleaner import cleaner_steps_for
+from nasclustergui.subsystems.share.samba.bin_guard import guard_installation_steps
+from nasclustergui.subsystems.share.samba.change_log_steps import new_member_log_steps
 from nasclustergui.subsystems.share.setup import steps, validation
 from nasclustergui.subsystems.share.setup.consequences import setup_consequences
 from nasclustergui.subsystems.share.setup.domain import DomainSetupSteps, domain_setup_steps
 from nasclustergui.subsystems.share.setup.model import SAMBA_BACKUP_DIR, SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
-from nasclustergui.subsystems.share.smb.bin_guard import guard_installation_steps
-from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps_for
-from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
+from nasclustergui.subsystems.share.setup.nfs_membership import nfs_join_steps
 from nasclustergui.subsystems.share.versions.steps import version_service_steps_for
 from nasclustergui.subsystems.share.volume_options import volume_options_step, with_options_undo
 

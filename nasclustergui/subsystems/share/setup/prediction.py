@@ -3,7 +3,9 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from nasclustergui.subsystems.share.model import Ctdb, CtdbMember, MountOrigin, PoolVolume, ShareState, VolumeMount
+from nasclustergui.subsystems.share.model.ctdb import Ctdb, CtdbMember
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.volumes import MountOrigin, PoolVolume, VolumeMount
 from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.setup.config import lock_directory
 from nasclustergui.subsystems.share.setup.model import SmbNodeFacts

@@ -18,12 +18,11 @@ from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.remote.node import Node, run_checked
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import Cluster
-from nasclustergui.subsystems.share.domain.model import DOMAIN_PACKAGES
 from nasclustergui.subsystems.share.domain.read import look_up_where_possible
-from nasclustergui.subsystems.share.failover.facts import PACKAGES as FAILOVER_PACKAGES
-from nasclustergui.subsystems.share.failover.facts import parse_holder_facts
-from nasclustergui.subsystems.share.model import LocalGroup, LocalUser
-from nasclustergui.subsystems.share.nfs.membership import read_nfs_facts
+from nasclustergui.subsystems.share.holders.facts import PACKAGES as FAILOVER_PACKAGES
+from nasclustergui.subsystems.share.holders.facts import parse_holder_facts
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, LocalUser
+from nasclustergui.subsystems.share.model.domain import DOMAIN_PACKAGES
 from nasclustergui.subsystems.share.query import READ_TIMEOUT
 from nasclustergui.subsystems.share.read import SambaReader
 from nasclustergui.subsystems.share.setup.model import (
@@ -34,6 +33,7 @@ from nasclustergui.subsystems.share.setup.model import (
     SmbSetupFacts,
     VolumeFacts,
 )
+from nasclustergui.subsystems.share.setup.nfs_membership import read_nfs_facts
 
 Tags = Mapping[str, Sequence[str]]
 _SSH_ADDRESS = replace(shell('set -- $SSH_CONNECTION; echo "$3"'), needs_root=False)  # sudo would hide the variable

@@ -19,6 +19,8 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.session.profile_driver import profile_step
 from nasclustergui.subsystems.share.mounts import mount_point, unmount_command
+from nasclustergui.subsystems.share.samba.ctdb_health import wait_until_healthy_step
+from nasclustergui.subsystems.share.samba.stock_homes import stock_homes_step
 from nasclustergui.subsystems.share.setup import config
 from nasclustergui.subsystems.share.setup.model import (
     SAMBA_BACKUP_DIR,
@@ -26,10 +28,8 @@ from nasclustergui.subsystems.share.setup.model import (
     SmbClusterSpec,
     SmbNodeFacts,
 )
-from nasclustergui.subsystems.share.smb.stock_homes import stock_homes_step
 
 _TIMEOUT = 180.0
-_IS_HEALTHY = "ctdb runstate running && ctdb nodestatus || { ctdb scriptstatus 2>&1 | grep -v ' OK ' >&2; exit 1; }"
 _ALL_ACCEPT = """for address; do timeout 3 bash -c ': <"/dev/tcp/$0/445"' "$address" || exit; done"""
 _ARE_IMPORTED = 'pdbedit -L | awk -F: \'FILENAME == "-" { has[$1]; next } !($1 in has) { exit 1 }\' - "$1/missing"'
 _LOADED_NODES = "ctdb -X status | awk -F'|' 'NR > 1 { print $3 }'"
@@ -99,12 +99,6 @@ def convert_step(node: SmbNodeFacts, smb_conf: bytes, *, keep_existing: bool) ->
 
 def start_step(node: str) -> Step:
     return unit_step(node, _("Start and enable {unit}").format(unit="ctdb"), UnitVerb.ENABLE_NOW, "ctdb")
-
-
-def wait_until_healthy_step(node: str) -> Step:
-    """Return the step that waits for CTDB, which needs about half a minute to start Samba."""
-    wait = f"for try in $(seq 90); do ({_IS_HEALTHY}) >/dev/null 2>&1 && exit; sleep 2; done\n{_IS_HEALTHY}"
-    return Step(_("Wait until CTDB is healthy"), node, shell(wait, timeout=2 * _TIMEOUT), driver="nodes")
 
 
 def health_step(node: str, spec: SmbClusterSpec) -> Step:

@@ -6,7 +6,7 @@ from ipaddress import IPv4Address, IPv4Interface
 
 from nasclustergui.core.errors import InvalidInput, NameTaken
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.model import parse_smb_bool
+from nasclustergui.subsystems.share.model.shares import parse_smb_bool
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
 
 MAX_ADDRESSES = 64

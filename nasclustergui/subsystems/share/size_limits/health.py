@@ -7,7 +7,13 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.availability import is_share_full, serving_nodes
-from nasclustergui.subsystems.share.model import ShareState, ShareUsage, SmbShare
+from nasclustergui.subsystems.share.config.parameters import share_spec, size_limit
+from nasclustergui.subsystems.share.config.recycle_bins import has_own_bins
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import ShareUsage
+from nasclustergui.subsystems.share.samba.bin_cleaner import can_reach_bins
 from nasclustergui.subsystems.share.size_limits.usage import (
     NEARLY_FULL_PERCENT,
     bin_size_text,
@@ -15,10 +21,6 @@ from nasclustergui.subsystems.share.size_limits.usage import (
     is_nearly_full,
     observed_usage,
 )
-from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins
-from nasclustergui.subsystems.share.smb.model import SharePurpose
-from nasclustergui.subsystems.share.smb.parameters import share_spec, size_limit
-from nasclustergui.subsystems.share.smb.recycle_bins import can_reach_bins
 from nasclustergui.subsystems.share.subvolumes.health import unenforced_limit_reason
 
 

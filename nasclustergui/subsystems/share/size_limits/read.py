@@ -10,11 +10,13 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.share.availability import serving_nodes
-from nasclustergui.subsystems.share.model import ShareState, ShareUsage, SmbShare
+from nasclustergui.subsystems.share.config.parameters import size_limit
+from nasclustergui.subsystems.share.config.recycle_bins import has_own_bins
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import ShareUsage
+from nasclustergui.subsystems.share.samba.bin_cleaner import can_reach_bins, measure_bins_argv
 from nasclustergui.subsystems.share.size_limits.usage import is_nearly_full
-from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins
-from nasclustergui.subsystems.share.smb.parameters import size_limit
-from nasclustergui.subsystems.share.smb.recycle_bins import can_reach_bins, measure_bins_argv
 from nasclustergui.subsystems.share.subvolumes.read import with_subvolume_limits
 
 _STAT_LINE = re.compile(r"^(\d+) (\d+) (\d+) (.+)$", re.MULTILINE)

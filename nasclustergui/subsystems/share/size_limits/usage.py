@@ -5,8 +5,10 @@ from collections.abc import Iterator
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystem import Capacity
-from nasclustergui.subsystems.share.model import ShareState, ShareUsage, SmbShare
-from nasclustergui.subsystems.share.smb.parameters import size_limit
+from nasclustergui.subsystems.share.config.parameters import size_limit
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import ShareUsage
 
 USAGE_CHART_ID = "share.used"
 NEARLY_FULL_PERCENT = 85

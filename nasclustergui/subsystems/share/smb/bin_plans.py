@@ -5,10 +5,10 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
-from nasclustergui.subsystems.share.model import DRIVER, ShareState
-from nasclustergui.subsystems.share.permissions.storage import storage_nodes
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.samba.bin_cleaner import can_reach_bins, empty_bins_command
 from nasclustergui.subsystems.share.size_limits.usage import bin_size_text, observed_usage
-from nasclustergui.subsystems.share.smb.recycle_bins import can_reach_bins, empty_bins_command
+from nasclustergui.subsystems.share.storage.acl_storage import storage_nodes
 
 
 @rebuildable_from_fresh_state

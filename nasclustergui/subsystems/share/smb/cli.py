@@ -21,28 +21,28 @@ from nasclustergui.core.units import format_size
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.access.grants import other_routes
-from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.cli.state import print_problems, read_configured_state, read_fresh_state, read_state
-from nasclustergui.subsystems.share.file_import.health import import_status, import_status_text
+from nasclustergui.subsystems.share.config.parameters import size_limit, user_limit
+from nasclustergui.subsystems.share.config.validation import parse_size_limit
+from nasclustergui.subsystems.share.guards import require_registry_share
 from nasclustergui.subsystems.share.home_folders.usage import home_usage_text, homes_in
+from nasclustergui.subsystems.share.model.imports import import_status_text
+from nasclustergui.subsystems.share.model.share_spec import LIMIT_FIELDS, SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.nfs.risks import accepted_risks
+from nasclustergui.subsystems.share.permissions.closing_plans import plan_close_to_others
 from nasclustergui.subsystems.share.size_limits.usage import usage_text
 from nasclustergui.subsystems.share.smb.bin_plans import plan_empty_recycle_bins
 from nasclustergui.subsystems.share.smb.columns import share_json, share_table
 from nasclustergui.subsystems.share.smb.connect import connection_texts, server_addresses, server_names
-from nasclustergui.subsystems.share.smb.model import LIMIT_FIELDS, SharePurpose, ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import size_limit, user_limit
 from nasclustergui.subsystems.share.smb.plans import (
     plan_create_share,
     plan_delete_share,
     plan_edit_share,
     require_features,
-    require_registry_share,
 )
 from nasclustergui.subsystems.share.smb.presets import preset_spec
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
-from nasclustergui.subsystems.share.smb.validation import parse_size_limit
 from nasclustergui.subsystems.share.storage.lookup import storage_named
 
 
@@ -72,7 +72,7 @@ def show(session: Session, options: Namespace) -> Exit:
         )
         return Exit.OK
     print_table(share_table(state, [share], health))
-    if status := import_status(state, share.name):
+    if status := state.import_status(share.name):
         print_line(import_status_text(status))
     if size_limit(share):
         print_line(f"{_('Size limit')}: {usage_text(state, share)}")

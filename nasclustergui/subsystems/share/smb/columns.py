@@ -9,10 +9,11 @@ from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.objects import smb_share_path
 from nasclustergui.subsystems.share.availability import serving_nodes, share_status
-from nasclustergui.subsystems.share.file_import.health import import_status, import_status_text
-from nasclustergui.subsystems.share.model import ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.config.parameters import parse_list, share_purpose, share_spec
+from nasclustergui.subsystems.share.model.imports import import_status_text
+from nasclustergui.subsystems.share.model.shares import SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.size_limits.usage import used_bytes
-from nasclustergui.subsystems.share.smb.parameters import parse_list, share_purpose, share_spec
 from nasclustergui.ui.tables.cell import Cell
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_text_rows
 from nasclustergui.ui.theme.states import DisplayState
@@ -62,7 +63,7 @@ def columns_with_figures(state: ShareState, figures_of: Callable[[SmbShare], Sha
 def _status_with_import(state: ShareState, share: SmbShare) -> tuple[str, ...]:
     """An unfinished import takes the place of a healthy status, and follows any other."""
     display_state, text = share_status(state, share)
-    status = import_status(state, share.name)
+    status = state.import_status(share.name)
     if status is None:
         return display_state, text
     if display_state is not DisplayState.OK:
@@ -85,7 +86,7 @@ def share_json(state: ShareState, share: SmbShare) -> dict[str, Any]:
         "nodes": list(share.nodes),
         "serving_nodes": serving_nodes(state, share),
         "sessions": session_count(state, share),
-        "import_status": import_status(state, share.name),
+        "import_status": state.import_status(share.name),
         "parameters": dict(share.parameters),
         "inherited_parameters": dict(share.inherited_parameters),
     }

@@ -4,8 +4,9 @@ import shlex
 from urllib.parse import quote
 
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.parameters import share_spec
+from nasclustergui.subsystems.share.config.parameters import share_spec
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.storage.lookup import storage_of
 
 

@@ -6,10 +6,12 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence
 from nasclustergui.core.share_volume import ShareVolume, VolumeFeature
+from nasclustergui.subsystems.share.config.recycle_bins import has_flat_bins
 from nasclustergui.subsystems.share.home_folders.consequences import shared_limit_consequences
-from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.bin_parameters import has_flat_bins
-from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.share_spec import COMMON_GROUP, SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def setting_consequences(

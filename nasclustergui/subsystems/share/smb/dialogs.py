@@ -15,32 +15,29 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.units import parse_size
 from nasclustergui.subsystem.quotas import VolumeQuotas
+from nasclustergui.subsystems.share.config.accounts import smb_groups, smb_users
+from nasclustergui.subsystems.share.config.parameters import share_spec
+from nasclustergui.subsystems.share.config.validation import parse_size_limit, validate_name
 from nasclustergui.subsystems.share.domain.search_dialog import add_domain_search
+from nasclustergui.subsystems.share.guards import require_registry_share
 from nasclustergui.subsystems.share.home_folders.consequences import shared_limit_warning
 from nasclustergui.subsystems.share.home_folders.usage import has_unenforced_homes
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.nfs.risk_dialogs import RiskCheckBoxes
-from nasclustergui.subsystems.share.size_limits.usage import has_differing_size
-from nasclustergui.subsystems.share.smb.connect import connection_texts, server_names
-from nasclustergui.subsystems.share.smb.model import (
+from nasclustergui.subsystems.share.model.share_spec import (
     LIMIT_FIELDS,
     MAX_RECYCLE_DAYS,
     SUGGESTED_RECYCLE_DAYS,
     SharePurpose,
     ShareSpec,
 )
-from nasclustergui.subsystems.share.smb.parameters import share_spec
-from nasclustergui.subsystems.share.smb.plans import (
-    plan_create_share,
-    plan_edit_share,
-    require_features,
-    require_registry_share,
-)
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.nfs.risk_dialogs import RiskCheckBoxes
+from nasclustergui.subsystems.share.size_limits.usage import has_differing_size
+from nasclustergui.subsystems.share.smb.connect import connection_texts, server_names
+from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share, require_features
 from nasclustergui.subsystems.share.smb.presets import preset_spec, purpose_description, purpose_title
-from nasclustergui.subsystems.share.smb.validation import parse_size_limit, validate_name
 from nasclustergui.subsystems.share.storage.lookup import shareable_volumes, storage_named, storage_of
 from nasclustergui.subsystems.share.table import ShareDialogContext
-from nasclustergui.subsystems.share.users.model import smb_groups, smb_users
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.widgets.fields import combo, side_by_side

@@ -5,11 +5,12 @@ from dataclasses import replace
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.probes import Probe, ProbeLevel, ProbeSite
+from nasclustergui.subsystems.share.config.admission import needs_domain_lookup
+from nasclustergui.subsystems.share.config.parameters import USER_LISTS, parse_list
 from nasclustergui.subsystems.share.domain.endpoints import PROBLEM_KEY_PREFIX
-from nasclustergui.subsystems.share.model import ShareNode, SmbShare
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.probes import node_causes
-from nasclustergui.subsystems.share.smb.access import needs_domain_lookup
-from nasclustergui.subsystems.share.smb.parameters import USER_LISTS, parse_list
 
 _INTERVAL = 120.0
 

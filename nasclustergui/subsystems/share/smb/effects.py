@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.units import format_size
-from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
 
 _MAX_NAMES = 12
 

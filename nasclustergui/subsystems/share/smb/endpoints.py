@@ -8,20 +8,33 @@ from functools import partial
 from nasclustergui.core.i18n import _
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
-from nasclustergui.machines.service_catalog import SMB_PORT
 from nasclustergui.subsystems.share.availability import (
     healthy_nodes,
     is_share_disabled,
     is_volume_stopped,
     lacks_mount,
 )
+from nasclustergui.subsystems.share.config.admission import (
+    ROOT_IDENTITY,
+    admitted_users,
+    decisive_windows_names,
+    file_access,
+    has_directory_users,
+    may_act_as_root,
+    unknown_forced_names,
+)
+from nasclustergui.subsystems.share.config.parameters import preset_modules, smb_port
+from nasclustergui.subsystems.share.config.versions import SNAPSHOT_DIRECTORY, UNIT, has_checked_versions
 from nasclustergui.subsystems.share.domain.endpoints import (
     dns_probes,
     domain_probes,
     kerberos_id_probes,
     volume_name_probes,
 )
-from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.share_spec import COMMON_GROUP
+from nasclustergui.subsystems.share.model.shares import SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.mounts import volume_root
 from nasclustergui.subsystems.share.probes import (
     ServiceAddress,
@@ -32,20 +45,8 @@ from nasclustergui.subsystems.share.probes import (
     volume_dependencies,
 )
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, PROBE_DIRECTORY, probe_share_name
-from nasclustergui.subsystems.share.smb.access import (
-    ROOT_IDENTITY,
-    admitted_users,
-    decisive_windows_names,
-    file_access,
-    has_directory_users,
-    may_act_as_root,
-    unknown_forced_names,
-)
 from nasclustergui.subsystems.share.smb.domain_names import domain_name_probes
-from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
-from nasclustergui.subsystems.share.smb.parameters import parse_list, preset_modules
 from nasclustergui.subsystems.share.storage.lookup import storage_of
-from nasclustergui.subsystems.share.storage.version_parameters import SNAPSHOT_DIRECTORY, UNIT, has_checked_versions
 
 _MAX_IDENTITIES = 30
 _SMB1_PROTOCOLS = ("core", "coreplus", "lanman1", "lanman2", "nt1")
@@ -114,12 +115,6 @@ def holder_access_probes(state: ShareState, share: SmbShare) -> Iterator[Probe]:
 
 def _is_writable(share: SmbShare) -> bool:
     return not parse_smb_bool(share.parameter_value("read only", "yes")) or bool(share.parameter_value("write list"))
-
-
-def smb_port(node: ShareNode) -> int:
-    """Return 445, or the port that replaces it. Clients no longer fall back to NetBIOS's port 139."""
-    ports = [int(port) for port in parse_list(node.global_parameters.get("smb ports", "")) if port.isdecimal()]
-    return SMB_PORT if SMB_PORT in ports or not ports else max(ports)
 
 
 def _contact_probe(node: ShareNode, address: ServiceAddress) -> Probe:

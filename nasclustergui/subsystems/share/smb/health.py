@@ -12,15 +12,18 @@ from nasclustergui.subsystems.share.availability import (
     serving_nodes,
     share_failure_reason,
 )
+from nasclustergui.subsystems.share.config.accounts import NON_SYSTEM_ID_RANGE, is_id_reservation
+from nasclustergui.subsystems.share.config.admission import nobody_admitted_reason, reached_connection_limit
+from nasclustergui.subsystems.share.config.parameters import share_spec
+from nasclustergui.subsystems.share.config.recycle_bins import nodes_without_bin_guard
+from nasclustergui.subsystems.share.config.versions import SNAPSHOT_DELIMITER
 from nasclustergui.subsystems.share.ctdb.health import OUTAGE_PROBLEM_KEY, show_nodes_action
-from nasclustergui.subsystems.share.model import LocalUser, ShareNode, ShareState, SmbShare
+from nasclustergui.subsystems.share.model.accounts import LocalUser
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT
-from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason, reached_connection_limit
-from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins
-from nasclustergui.subsystems.share.smb.parameters import share_spec
-from nasclustergui.subsystems.share.smb.recycle_bins import CLEANER_UNIT
-from nasclustergui.subsystems.share.storage.version_parameters import SNAPSHOT_DELIMITER
-from nasclustergui.subsystems.share.users.model import NON_SYSTEM_ID_RANGE, is_id_reservation
+from nasclustergui.subsystems.share.samba.bin_cleaner import CLEANER_UNIT
 
 
 def share_problems(state: ShareState) -> Iterator[Problem]:
@@ -347,9 +350,3 @@ def _bin_guard_problems(state: ShareState) -> Iterator[Problem]:
             advice=(_("Run “cluster upgrade”."),),
             action=Action("cluster.update", subject="", label=_("Update cluster…")),
         )
-
-
-def nodes_without_bin_guard(state: ShareState, shares: Iterable[SmbShare]) -> list[str]:
-    readable = (node for node in state.clustered_nodes if not (node.error or node.config_error))
-    unguarded = [node.name for node in readable if node.lacks_bin_guard]
-    return unguarded if unguarded and any(map(has_own_bins, shares)) else []

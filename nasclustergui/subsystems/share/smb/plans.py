@@ -16,28 +16,30 @@ from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.machines.programs.downgrade import without_repeated_installations
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystem.quotas import VolumeQuotas
-from nasclustergui.subsystems.share.access.closing import closed_masks, is_open_to_others
 from nasclustergui.subsystems.share.access.consequences import (
     access_consequences,
     bypass_consequences,
     widens_existing_access,
 )
 from nasclustergui.subsystems.share.access.prediction import with_share
-from nasclustergui.subsystems.share.changes.steps import prepare_change_log
 from nasclustergui.subsystems.share.checks import ListedAccountsExist, NodeProbeSucceeds
-from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
-from nasclustergui.subsystems.share.home_folders.plans import UserLimitChange, user_limit_change
-from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare, parse_smb_bool
-from nasclustergui.subsystems.share.move.guards import refuse_copy_of_share
-from nasclustergui.subsystems.share.move.model import move_record
-from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
-from nasclustergui.subsystems.share.nfs.risks import NfsRisk, check_share_risks
-from nasclustergui.subsystems.share.reserved import probe_share_name
-from nasclustergui.subsystems.share.round_trips import VolumeRoot, account_consequence, new_share_steps
-from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
-from nasclustergui.subsystems.share.smb.affected import endpoints_sharing_files
-from nasclustergui.subsystems.share.smb.bin_guard import missing_guard_steps
-from nasclustergui.subsystems.share.smb.bin_parameters import (
+from nasclustergui.subsystems.share.config.affected import endpoints_sharing_files
+from nasclustergui.subsystems.share.config.closing import closed_masks, is_open_to_others
+from nasclustergui.subsystems.share.config.move_guards import refuse_copy_of_share
+from nasclustergui.subsystems.share.config.parameters import (
+    INTENTION_MARKS,
+    SHARE_ENUM,
+    SIZE_LIMIT,
+    USER_LIMIT,
+    edited_parameters,
+    has_standard_recycle_bin,
+    new_parameters,
+    share_spec,
+    size_limit,
+    user_limit,
+)
+from nasclustergui.subsystems.share.config.posix_locking import POSIX_LOCKING, posix_locking_change
+from nasclustergui.subsystems.share.config.recycle_bins import (
     BIN_FILTERS,
     FORMER_FILTERS,
     KEEP_TREE,
@@ -45,6 +47,38 @@ from nasclustergui.subsystems.share.smb.bin_parameters import (
     with_global_command,
     without_bin_preparer,
 )
+from nasclustergui.subsystems.share.config.share_acl import DEFAULT_SHARE_ACL
+from nasclustergui.subsystems.share.config.validation import (
+    refuse_internal_directory,
+    validate_changes,
+    validate_directory,
+    validate_name,
+    validate_preset,
+    with_account_names,
+)
+from nasclustergui.subsystems.share.config.workloads import WorkloadProfile, share_parameters
+from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members, require_registry_share
+from nasclustergui.subsystems.share.home_folders.plans import UserLimitChange, user_limit_change
+from nasclustergui.subsystems.share.model.move import move_record
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.model.shares import SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
+from nasclustergui.subsystems.share.nfs.risks import NfsRisk, check_share_risks
+from nasclustergui.subsystems.share.reserved import probe_share_name
+from nasclustergui.subsystems.share.round_trips import VolumeRoot, account_consequence, new_share_steps
+from nasclustergui.subsystems.share.samba.bin_cleaner import cleaner_steps
+from nasclustergui.subsystems.share.samba.bin_guard import missing_guard_steps
+from nasclustergui.subsystems.share.samba.change_log_steps import prepare_change_log
+from nasclustergui.subsystems.share.samba.steps import (
+    SizeLimitChange,
+    directory_step,
+    disconnect_steps,
+    global_parameter_step,
+    registry_step,
+)
+from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
 from nasclustergui.subsystems.share.smb.consequences import (
     bin_layout_consequences,
     common_group_consequence,
@@ -60,38 +94,8 @@ from nasclustergui.subsystems.share.smb.endpoints import (
     login_obstacle,
     previous_versions_probes,
 )
-from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import (
-    INTENTION_MARKS,
-    SHARE_ENUM,
-    SIZE_LIMIT,
-    USER_LIMIT,
-    edited_parameters,
-    has_standard_recycle_bin,
-    new_parameters,
-    share_spec,
-    size_limit,
-    user_limit,
-)
 from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
-from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
-from nasclustergui.subsystems.share.smb.share_acl import DEFAULT_SHARE_ACL
-from nasclustergui.subsystems.share.smb.steps import (
-    directory_step,
-    disconnect_steps,
-    global_parameter_step,
-    registry_step,
-)
-from nasclustergui.subsystems.share.smb.updates import POSIX_LOCKING, posix_locking_change
-from nasclustergui.subsystems.share.smb.validation import (
-    refuse_internal_directory,
-    validate_changes,
-    validate_directory,
-    validate_name,
-    validate_preset,
-    with_account_names,
-)
-from nasclustergui.subsystems.share.storage.interface import ShareStorage, SizeLimitChange
+from nasclustergui.subsystems.share.storage.interface import ShareStorage
 from nasclustergui.subsystems.share.storage.lookup import storage_named, storage_of
 from nasclustergui.subsystems.share.subvolumes.consequences import (
     kept_snapshot_consequences,
@@ -99,7 +103,6 @@ from nasclustergui.subsystems.share.subvolumes.consequences import (
     subvolume_consequences,
 )
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
-from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile, share_parameters
 
 _LOCKED_RESOURCES = ("share/smb",)
 
@@ -350,15 +353,6 @@ def require_registry_node(state: ShareState) -> ShareNode:
             text = _("Samba on {node} does not load shares from its registry.").format(node=other.name)
             raise InvalidInput(text, hint=_("Add “registry shares = yes” to [global] in smb.conf on every node."))
     return node
-
-
-def require_registry_share(state: ShareState, name: str) -> SmbShare:
-    require_admin_node(state)  # Without one, a missing share may only be unreadable.
-    share = state.require_share(name)
-    if not share.in_registry or not any(node.name in share.nodes for node in state.clustered_nodes):
-        text = _("{name} is defined in the nodes' own Samba configuration.").format(name=share.name)
-        raise InvalidInput(text, hint=_("Change it there. Only shares in the clustered registry are changed here."))
-    return share
 
 
 def _new_share_gains(state: ShareState, share: SmbShare, spec: ShareSpec) -> Iterator[Consequence]:

@@ -7,10 +7,11 @@ from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.sharding import sharded_quota_text
 from nasclustergui.subsystems.share.availability import is_share_disabled
-from nasclustergui.subsystems.share.changes.parameters import logs_to_journal
-from nasclustergui.subsystems.share.model import ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.config.change_log import logs_to_journal
+from nasclustergui.subsystems.share.config.parameters import ENCRYPTION, is_required, size_limit, user_limit
+from nasclustergui.subsystems.share.model.shares import SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.size_limits.usage import is_on_sharded_volume
-from nasclustergui.subsystems.share.smb.parameters import ENCRYPTION, is_required, size_limit, user_limit
 
 
 def prerequisite_problems(state: ShareState, shares: Sequence[SmbShare]) -> Iterator[Problem]:

@@ -1,9 +1,9 @@
 """The presets for new shares: their names, and the settings that they start with."""
 
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.changes.parameters import suggests_change_log
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.config.change_log import suggests_change_log
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def purpose_title(purpose: SharePurpose) -> str:

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.availability import is_share_disabled
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE
+from nasclustergui.subsystems.share.config.parameters import ALLOW_EXECUTE
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def program_problems(state: ShareState) -> Iterator[Problem]:

@@ -5,11 +5,10 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
-from nasclustergui.subsystems.share.guards import require_admin_node
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE, COMMON_FILE_MODES, has_former_file_modes
-from nasclustergui.subsystems.share.smb.plans import require_registry_share
-from nasclustergui.subsystems.share.smb.steps import share_parameter_step
+from nasclustergui.subsystems.share.config.parameters import ALLOW_EXECUTE, COMMON_FILE_MODES, has_former_file_modes
+from nasclustergui.subsystems.share.guards import require_admin_node, require_registry_share
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.steps import share_parameter_step
 
 
 @rebuildable_from_fresh_state

@@ -8,9 +8,9 @@ from collections.abc import Iterator, Sequence
 
 from nasclustergui.local.reached_services import ReachedServices, workstation_name
 from nasclustergui.subsystems.share.availability import is_share_disabled
-from nasclustergui.subsystems.share.model import MOVE_PARAMETER, NewRestriction, SmbShare, parse_smb_bool
-from nasclustergui.subsystems.share.smb.host_rules import admits_address
-from nasclustergui.subsystems.share.smb.parameters import INTENDED_NETWORKS, INTENDED_READ_ONLY, parse_list
+from nasclustergui.subsystems.share.config.host_rules import admits_address
+from nasclustergui.subsystems.share.config.parameters import INTENDED_NETWORKS, INTENDED_READ_ONLY, parse_list
+from nasclustergui.subsystems.share.model.shares import MOVE_PARAMETER, NewRestriction, SmbShare, parse_smb_bool
 
 _SERVICE_PREFIX = "share/smb/"
 

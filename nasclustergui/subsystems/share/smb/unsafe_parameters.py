@@ -6,8 +6,9 @@ from typing import NamedTuple
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.share.availability import is_share_disabled
-from nasclustergui.subsystems.share.model import STALE_SIZE_MODULE, ShareState, SmbShare, parse_smb_bool
-from nasclustergui.subsystems.share.tuning.profiles import STRICT_RENAME
+from nasclustergui.subsystems.share.config.workloads import STRICT_RENAME
+from nasclustergui.subsystems.share.model.shares import STALE_SIZE_MODULE, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _FUSE_MODULE = "glusterfs_fuse"
 # Without one of these, Samba identifies a file by its mount's device number, which can differ between nodes.

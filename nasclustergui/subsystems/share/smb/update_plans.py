@@ -1,27 +1,26 @@
-"""Plan to give shares the settings that they need today, also when an export comes or goes."""
+"""Plan to give shares the settings that they need today."""
 
-from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Consequence, Plan, Step
+from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
-from nasclustergui.subsystems.share.changes.steps import prepare_change_log
-from nasclustergui.subsystems.share.guards import require_admin_node
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.model import NfsExport
-from nasclustergui.subsystems.share.smb.bin_parameters import (
+from nasclustergui.subsystems.share.config.posix_locking import POSIX_LOCKING
+from nasclustergui.subsystems.share.config.recycle_bins import (
     BIN_FILTERS,
     NO_VERSIONS,
     ROOT_PREEXEC,
 )
+from nasclustergui.subsystems.share.config.versions import SNAPSHOT_DIRECTORY
+from nasclustergui.subsystems.share.guards import require_admin_node
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.change_log_steps import prepare_change_log
+from nasclustergui.subsystems.share.samba.steps import share_parameter_step
+from nasclustergui.subsystems.share.samba.stock_homes import nodes_with_stock_homes, stock_homes_step
 from nasclustergui.subsystems.share.smb.consequences import temporary_files_consequence
-from nasclustergui.subsystems.share.smb.steps import share_parameter_step
-from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes, stock_homes_step
-from nasclustergui.subsystems.share.smb.updates import POSIX_LOCKING, parameter_updates, posix_locking_change
-from nasclustergui.subsystems.share.storage.version_parameters import SNAPSHOT_DIRECTORY
+from nasclustergui.subsystems.share.smb.updates import parameter_updates
 from nasclustergui.subsystems.share.versions.consequences import version_update_consequences
 from nasclustergui.subsystems.share.versions.steps import missing_version_service_steps
 
@@ -83,20 +82,3 @@ def plan_remove_stock_homes(state: ShareState, cluster: str) -> Plan:
         consequences=(Consequence(Severity.INFO, title, text),),
         locked_resources=("share/smb",),
     )
-
-
-def posix_locking_steps(state: ShareState, changed: NfsExport, exports: Iterable[NfsExport]) -> Iterator[Step]:
-    """Adjust the shares that overlap a new or deleted export. `exports` are all that exist afterwards."""
-    exports = tuple(exports)
-    for share in state.shares:
-        if share.volume == changed.volume and share.overlaps(changed.directory):
-            for name, value in posix_locking_change(state, share, exports).items():
-                yield share_parameter_step(require_admin_node(state).name, share, name, value)
-
-
-def posix_locking_consequences(steps: Sequence[Step]) -> Iterator[Consequence]:
-    """Say what the steps for a new export mean for SMB clients."""
-    if steps:
-        title = _("In the SMB shares of these files, locked files no longer survive a reconnection")
-        text = _("Samba passes its locks on to the volume for NFS. Connected clients do so after they reconnect.")
-        yield Consequence(Severity.INFO, title, text)

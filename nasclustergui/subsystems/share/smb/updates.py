@@ -1,28 +1,26 @@
 """Find and report the settings that a share needs today, but lacks."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.subsystems.share.availability import is_share_disabled
-from nasclustergui.subsystems.share.changes.parameters import audit_parameters, can_leave_journal
-from nasclustergui.subsystems.share.model import ShareState, SmbShare, find_parameter, parse_smb_bool
-from nasclustergui.subsystems.share.nfs.model import NfsExport
-from nasclustergui.subsystems.share.smb.bin_parameters import (
+from nasclustergui.subsystems.share.config.change_log import audit_parameters, can_leave_journal
+from nasclustergui.subsystems.share.config.posix_locking import posix_locking_change
+from nasclustergui.subsystems.share.config.recycle_bins import (
     BIN_FILTERS,
     FORMER_FILTERS,
     ROOT_PREEXEC,
     has_own_bins,
     without_bin_preparer,
 )
-from nasclustergui.subsystems.share.smb.parameters import has_application_defaults
-from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes
+from nasclustergui.subsystems.share.config.versions import checked_version_changes
+from nasclustergui.subsystems.share.model.shares import SmbShare, find_parameter
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.stock_homes import nodes_with_stock_homes
 from nasclustergui.subsystems.share.storage.lookup import volumes_with_open_snapshots
-from nasclustergui.subsystems.share.storage.version_parameters import checked_version_changes
-
-POSIX_LOCKING = "posix locking"
 
 
 class ParameterUpdate(NamedTuple):
@@ -52,23 +50,6 @@ def parameter_updates(state: ShareState, share: SmbShare) -> Iterator[ParameterU
             yield ParameterUpdate(name, value, _("Its locks are hidden from the NFS clients of the same files."))
         else:
             yield ParameterUpdate(name, value, _("An open file with a lock does not survive a reconnection."))
-
-
-def posix_locking_change(state: ShareState, share: SmbShare, exports: Iterable[NfsExport]) -> dict[str, str | None]:
-    """Return the parameter if it must change, with None for Samba's default, which is "yes".
-
-    SMB locks are passed on to the volume only where NFS needs them, because such a lock ends a durable handle.
-    The application never stores "yes", so that is the administrator's choice, like any value in [global].
-    """
-    is_global = any(POSIX_LOCKING in node.global_parameters for node in state.clustered_nodes)
-    if is_global or not (share.in_registry and share.volume and has_application_defaults(share.parameters)):
-        return {}
-    value = share.parameters.get(POSIX_LOCKING)
-    is_exported = any(export.volume == share.volume and share.overlaps(export.directory) for export in exports)
-    if is_exported or any(server.has_unmanaged_server for server in state.nfs.servers):
-        return {} if value is None or parse_smb_bool(value) else {POSIX_LOCKING: None}
-    are_exports_unknown = state.nfs.config is None and any(server.error for server in state.nfs.servers)
-    return {POSIX_LOCKING: "no"} if value is None and not are_exports_unknown else {}
 
 
 def _bin_updates(state: ShareState, share: SmbShare) -> Iterator[ParameterUpdate]:

@@ -5,14 +5,14 @@ from dataclasses import replace
 
 from nasclustergui.core.internal_names import SNAPSHOTS
 from nasclustergui.core.share_volume import FailoverShareVolume, ShareVolume
-from nasclustergui.subsystems.share.model import STALE_SIZE_MODULE, SmbShare
-from nasclustergui.subsystems.share.move.model import with_record
-from nasclustergui.subsystems.share.smb.bin_parameters import (
+from nasclustergui.subsystems.share.config.parameters import edited_parameters, share_spec
+from nasclustergui.subsystems.share.config.recycle_bins import (
     ROOT_PREEXEC,
     connect_command,
     has_own_connect_command,
 )
-from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
+from nasclustergui.subsystems.share.model.move import with_record
+from nasclustergui.subsystems.share.model.shares import STALE_SIZE_MODULE, SmbShare
 from nasclustergui.subsystems.share.storage.failover import FILE_ID_PARAMETERS
 
 _VOLUME_MODULES = ("glusterfs", FailoverShareVolume.file_id_module, STALE_SIZE_MODULE)

@@ -6,11 +6,14 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem.quotas import VolumeQuotas
-from nasclustergui.subsystems.share.domain.settings import volume_dns_name
-from nasclustergui.subsystems.share.failover.model import failover_volume_id
+from nasclustergui.subsystems.share.config.domain import volume_dns_name
 from nasclustergui.subsystems.share.guards import require_holder
-from nasclustergui.subsystems.share.model import DRIVER, ShareNode, SmbShare
-from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, SizeLimitChange
+from nasclustergui.subsystems.share.model.failover import failover_volume_id
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import DRIVER
+from nasclustergui.subsystems.share.samba.steps import SizeLimitChange
+from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage
 
 # btrfs assigns new device numbers at each mount, so a file's ID could equal that of a file on another node. Despite its
 # name, this adds the node to the ID and disables no lock: all clients of the volume are on one node.
@@ -49,7 +52,7 @@ class FailoverStorage(ShareStorage):
 
     def prepare_share(self, directory: str, admin_node: ShareNode) -> ShareMount:
         """A top-level directory becomes a subvolume, so that it can have snapshots and a limit of its own."""
-        from nasclustergui.subsystems.share.failover.consequences import address_consequence
+        from nasclustergui.subsystems.share.holders.consequences import address_consequence
 
         volume = self.state.require_failover_volume(self.volume)
         (holder,) = self.working_nodes()

@@ -3,13 +3,15 @@
 from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import NamedTuple
 
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.share_volume import ShareVolume
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.guards import require_admin_node
-from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.steps import SizeLimitChange
 
 
 @dataclass(frozen=True)
@@ -26,12 +28,6 @@ class ShareMount:
     parameters: Mapping[str, str] = field(default_factory=dict)
     steps: tuple[Step, ...] = ()
     consequences: tuple[Consequence, ...] = ()
-
-
-class SizeLimitChange(NamedTuple):
-    steps: tuple[Step, ...] = ()
-    consequences: tuple[Consequence, ...] = ()
-    locked_resources: tuple[str, ...] = ()
 
 
 class ShareStorage(ABC):

@@ -3,8 +3,9 @@
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.share_volume import FailoverShareVolume, GlusterShareVolume, ShareVolume
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.nfs.model import NfsExport
+from nasclustergui.subsystems.share.model.nfs import NfsExport
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.storage.failover import FailoverStorage
 from nasclustergui.subsystems.share.storage.gluster import GlusterStorage
 from nasclustergui.subsystems.share.storage.interface import ShareStorage

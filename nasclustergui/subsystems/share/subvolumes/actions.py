@@ -5,9 +5,9 @@ from functools import partial
 from nasclustergui.core.actions import RowAction, dialogs_in
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.config.subvolumes import share_schedules
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subvolumes.copy_on_write import plan_set_copy_on_write
-from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 from nasclustergui.subsystems.share.subvolumes.plans import (
     no_snapshots_reason,
     plan_delete_snapshots,

@@ -13,6 +13,7 @@ from nasclustergui.core.snapshot_schedules import SchedulePeriod, describe_sched
 from nasclustergui.core.units import short_time
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import print_problems, read_configured_state
+from nasclustergui.subsystems.share.config.subvolumes import scheduled_label, share_schedules, share_subvolume
 from nasclustergui.subsystems.share.subvolumes import plans
 from nasclustergui.subsystems.share.subvolumes.columns import (
     snapshot_columns,
@@ -21,7 +22,6 @@ from nasclustergui.subsystems.share.subvolumes.columns import (
     snapshots_read_error,
 )
 from nasclustergui.subsystems.share.subvolumes.copy_on_write import plan_set_copy_on_write
-from nasclustergui.subsystems.share.subvolumes.parameters import scheduled_label, share_schedules, share_subvolume
 from nasclustergui.ui.tables.columns import build_text_rows
 
 

@@ -7,10 +7,10 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.snapshot_schedules import SCHEDULED_PREFIX
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import exact_time
-from nasclustergui.subsystems.share.failover.faults import outage_reason
-from nasclustergui.subsystems.share.failover.model import SubvolumeSnapshot, snapshot_directory
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.subvolumes.parameters import subvolume_name
+from nasclustergui.subsystems.share.config.subvolumes import subvolume_name
+from nasclustergui.subsystems.share.model.failover import SubvolumeSnapshot, snapshot_directory
+from nasclustergui.subsystems.share.model.failover_faults import outage_reason
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
 

@@ -6,9 +6,10 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence
 from nasclustergui.core.units import format_size
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.parameters import size_limit
-from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules, share_subvolume
+from nasclustergui.subsystems.share.config.parameters import size_limit
+from nasclustergui.subsystems.share.config.subvolumes import share_schedules, share_subvolume
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def leftover_limit(state: ShareState, share: SmbShare) -> int:

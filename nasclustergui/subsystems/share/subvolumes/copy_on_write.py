@@ -8,7 +8,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subvolumes.plans import require_subvolume
 
 _PRINT_SETTING = 'flags=$(lsattr -d "$1") && case ${flags%% *} in *C*) echo off ;; *) echo on ;; esac'

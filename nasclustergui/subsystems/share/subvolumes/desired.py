@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from nasclustergui.machines.programs.catalog import SUBVOLUME_MAINTENANCE
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subvolumes.health import nodes_without_maintenance
 from nasclustergui.subsystems.share.subvolumes.steps import installation_steps
 

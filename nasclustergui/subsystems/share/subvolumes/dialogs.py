@@ -6,8 +6,8 @@ from PySide6.QtWidgets import QLineEdit
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.snapshot_schedules import SchedulePeriod, describe_schedule
+from nasclustergui.subsystems.share.config.subvolumes import share_schedules
 from nasclustergui.subsystems.share.subvolumes import plans
-from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.plans.snapshot_schedule import ScheduleDialog

@@ -6,10 +6,11 @@ from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.snapshot_schedules import describe_schedule
-from nasclustergui.subsystems.share.failover.model import FailoverVolume
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.parameters import size_limit, user_limit
-from nasclustergui.subsystems.share.subvolumes.parameters import needs_maintenance, share_schedules, share_subvolume
+from nasclustergui.subsystems.share.config.parameters import size_limit, user_limit
+from nasclustergui.subsystems.share.config.subvolumes import needs_maintenance, share_schedules, share_subvolume
+from nasclustergui.subsystems.share.model.failover import FailoverVolume
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _UNIT = "nascluster-subvolumes.service"
 _FIRST_VERSION_FOR_HOMES = 2  # The snapshots of an earlier program lack home folders that are subvolumes.

@@ -12,19 +12,19 @@ from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.snapshot_schedules import SCHEDULED_PREFIX, SchedulePeriod, SnapshotSchedule, describe_schedule
-from nasclustergui.subsystems.share.failover.model import FailoverVolume, Subvolume, failover_mount_point
-from nasclustergui.subsystems.share.guards import require_admin_node, require_mounted_volume
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.plans import require_registry_share
-from nasclustergui.subsystems.share.smb.steps import share_parameter_step
-from nasclustergui.subsystems.share.subvolumes.consequences import whole_volume_consequences
-from nasclustergui.subsystems.share.subvolumes.parameters import (
+from nasclustergui.subsystems.share.config.subvolumes import (
     SCHEDULES,
     format_schedules,
     scheduled_label,
     share_schedules,
     subvolume_name,
 )
+from nasclustergui.subsystems.share.guards import require_admin_node, require_mounted_volume, require_registry_share
+from nasclustergui.subsystems.share.model.failover import FailoverVolume, Subvolume, failover_mount_point
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.steps import share_parameter_step
+from nasclustergui.subsystems.share.subvolumes.consequences import whole_volume_consequences
 from nasclustergui.subsystems.share.subvolumes.steps import preparation_steps, snapshot_step, subvolume_command
 
 DEFAULT_LABEL = "manual"

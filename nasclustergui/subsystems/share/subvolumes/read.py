@@ -16,9 +16,11 @@ from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.snapshot_schedules import SchedulePeriod
 from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes, run_checked
-from nasclustergui.subsystems.share.failover.model import Subvolume, SubvolumeQuota, SubvolumeReport, SubvolumeSnapshot
-from nasclustergui.subsystems.share.model import ShareNode, ShareState, ShareUsage
-from nasclustergui.subsystems.share.subvolumes.parameters import DFREE_COMMAND, FREE_SPACE_PROGRAM, scheduled_label
+from nasclustergui.subsystems.share.config.subvolumes import DFREE_COMMAND, FREE_SPACE_PROGRAM, scheduled_label
+from nasclustergui.subsystems.share.model.failover import Subvolume, SubvolumeQuota, SubvolumeReport, SubvolumeSnapshot
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import ShareUsage
 
 # Seconds between two readings of a node
 _HOLDER_INTERVAL = 15.0

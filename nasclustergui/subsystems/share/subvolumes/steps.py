@@ -11,16 +11,17 @@ from nasclustergui.core.resources import load_script
 from nasclustergui.machines.programs.catalog import SUBVOLUME_MAINTENANCE
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.failover.model import (
+from nasclustergui.subsystems.share.config.subvolumes import FREE_SPACE_PROGRAM, subvolume_name
+from nasclustergui.subsystems.share.guards import require_admin_node, require_mounted_volume
+from nasclustergui.subsystems.share.model.failover import (
     FailoverVolume,
     Subvolume,
     failover_mount_point,
     snapshot_directory,
 )
-from nasclustergui.subsystems.share.guards import require_admin_node, require_mounted_volume
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.steps import share_parameter_step
-from nasclustergui.subsystems.share.subvolumes.parameters import FREE_SPACE_PROGRAM, subvolume_name
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.steps import share_parameter_step
 from nasclustergui.subsystems.share.versions.steps import missing_version_service_steps
 
 TIMER = "nascluster-subvolumes.timer"

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subvolumes.columns import (
     SnapshotRow,
     snapshot_columns,

@@ -10,8 +10,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.benchmark.cli import given_settings
 from nasclustergui.subsystems.share.cli.state import read_state
+from nasclustergui.subsystems.share.config.workloads import WorkloadProfile
 from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share, tunable_volume
-from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 
 
 def tune(session: Session, options: Namespace) -> Exit:

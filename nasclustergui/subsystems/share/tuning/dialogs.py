@@ -7,10 +7,10 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystem.volume_options import VolumeOptions
-from nasclustergui.subsystems.share.benchmark.model import ShareBenchmarkSettings
+from nasclustergui.subsystems.share.config.workloads import WorkloadProfile, profile_description, profile_title
+from nasclustergui.subsystems.share.model.benchmark import ShareBenchmarkSettings
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share, tunable_volume
-from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile, profile_description, profile_title
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.parts import Label, combo
 

@@ -11,17 +11,16 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystem.volume_options import VolumeOptions
-from nasclustergui.subsystems.share.benchmark.model import BenchmarkPhase, ShareBenchmarkSettings
 from nasclustergui.subsystems.share.benchmark.plans import plan_benchmark_share
 from nasclustergui.subsystems.share.benchmark.target import benchmark_target, share_volume
-from nasclustergui.subsystems.share.guards import require_admin_node
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.smb.plans import require_registry_share
-from nasclustergui.subsystems.share.smb.steps import share_parameter_step
+from nasclustergui.subsystems.share.config import workloads as profiles
+from nasclustergui.subsystems.share.config.workloads import WorkloadProfile
+from nasclustergui.subsystems.share.guards import require_admin_node, require_registry_share
+from nasclustergui.subsystems.share.model.benchmark import BenchmarkPhase, ShareBenchmarkSettings
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.steps import share_parameter_step
 from nasclustergui.subsystems.share.smb.unsafe_parameters import ParameterCorrection, parameter_corrections
 from nasclustergui.subsystems.share.storage.lookup import storage_named
-from nasclustergui.subsystems.share.tuning import profiles
-from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 from nasclustergui.subsystems.share.volume_options import SPEED_OPTIONS, cache_corrections
 
 

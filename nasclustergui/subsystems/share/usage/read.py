@@ -7,8 +7,8 @@ from nasclustergui.core.share_volume import FailoverShareVolume
 from nasclustergui.core.usage import UsageReport, UsageTarget
 from nasclustergui.machines.usage.history import find_last_report, keep_report
 from nasclustergui.machines.usage.scan import UsageScan
-from nasclustergui.subsystems.share.failover.model import failover_volume_id
 from nasclustergui.subsystems.share.manager import ShareManager
+from nasclustergui.subsystems.share.model.failover import failover_volume_id
 from nasclustergui.subsystems.share.storage.failover import FailoverStorage
 
 

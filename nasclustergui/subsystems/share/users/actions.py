@@ -4,11 +4,11 @@ from functools import partial
 
 from nasclustergui.core.actions import RowAction, dialogs_in
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.config.accounts import AccountState
 from nasclustergui.subsystems.share.domain.actions import domain_actions
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.users import plans
 from nasclustergui.subsystems.share.users.listing import ListedAccount
-from nasclustergui.subsystems.share.users.model import AccountState
 
 _dialog = dialogs_in("nasclustergui.subsystems.share.users")
 

@@ -12,9 +12,9 @@ from nasclustergui.core.prompts import LoginPrompt, PromptKind
 from nasclustergui.local.files import read_file, read_standard_input
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import read_state
+from nasclustergui.subsystems.share.config.accounts import AccountState
 from nasclustergui.subsystems.share.users import plans
 from nasclustergui.subsystems.share.users.import_plans import plan_import_users
-from nasclustergui.subsystems.share.users.model import AccountState
 from nasclustergui.subsystems.share.users.user_list import MAX_FILE_BYTES, parse_user_list
 
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 from nasclustergui.core.access.texts import details_text, rights_text, top_folder_text
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.share.availability import Status
-from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
+from nasclustergui.subsystems.share.model.share_spec import COMMON_GROUP
 from nasclustergui.subsystems.share.users.listing import ListedAccount
 from nasclustergui.subsystems.share.users.shares import ShareAccess
 from nasclustergui.subsystems.share.users.status import account_status

@@ -8,7 +8,8 @@ from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.objects import open_row_action_id
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareState, SmbSession
+from nasclustergui.subsystems.share.model.sessions import SmbSession
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions.model import FileHandle, file_handles
 from nasclustergui.subsystems.share.sessions.view import OpenFilesTable, SessionsTable
 from nasclustergui.subsystems.share.table import ShareStateTable

@@ -6,11 +6,11 @@ from PySide6.QtCore import QObject, Signal
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.config.accounts import account_inputs
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.users.facts import access_facts, home_folder_facts, owned_files_facts
 from nasclustergui.subsystems.share.users.listing import ListedAccount
-from nasclustergui.subsystems.share.users.model import account_inputs
 from nasclustergui.subsystems.share.users.shares import ShareAccess, find_share_access
 from nasclustergui.subsystems.share.users.space import OwnedFiles, list_home_folders, read_owned_files
 from nasclustergui.ui.jobs.background_reader import BackgroundReader, LatestQuery

@@ -7,9 +7,9 @@ from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.config.accounts import ClusterAccount, smb_groups, smb_users
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.subsystems.share.users import plans
-from nasclustergui.subsystems.share.users.model import ClusterAccount, smb_groups, smb_users
 from nasclustergui.subsystems.share.users.namesakes import has_namesake
 from nasclustergui.subsystems.share.users.validation import validate_account_name
 from nasclustergui.ui.dialogs.form import FormDialog

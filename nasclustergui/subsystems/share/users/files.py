@@ -12,8 +12,9 @@ from nasclustergui.core.plan import Consequence, Risk, Step
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.home_folders.transfer import limit_removal_steps, require_room
-from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare
-from nasclustergui.subsystems.share.permissions.storage import share_storage, storage_nodes
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.storage.acl_storage import share_storage, storage_nodes
 
 
 def transfer_steps(state: ShareState, user: str, new_owner: str) -> Iterator[Step]:

@@ -4,9 +4,9 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.smb.access import refused_users
-from nasclustergui.subsystems.share.users.model import align_ids_advice, groups_in_use, smb_users
+from nasclustergui.subsystems.share.config.accounts import align_ids_advice, groups_in_use, smb_users
+from nasclustergui.subsystems.share.config.admission import refused_users
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def account_problems(state: ShareState) -> Iterator[Problem]:

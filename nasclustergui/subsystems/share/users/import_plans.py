@@ -16,11 +16,7 @@ from nasclustergui.subsystems.share.access.consequences import (
     membership_consequences,
 )
 from nasclustergui.subsystems.share.access.prediction import with_accounts, with_login
-from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
-from nasclustergui.subsystems.share.model import LocalGroup, ShareState
-from nasclustergui.subsystems.share.sessions.revocation import revoke_users
-from nasclustergui.subsystems.share.users import effects, plans
-from nasclustergui.subsystems.share.users.model import (
+from nasclustergui.subsystems.share.config.accounts import (
     NON_SYSTEM_ID_RANGE,
     ClusterAccount,
     account_nodes,
@@ -29,14 +25,19 @@ from nasclustergui.subsystems.share.users.model import (
     is_limiting_group,
     shares_referencing_account,
 )
-from nasclustergui.subsystems.share.users.namesakes import find_former_name, release_names, with_renamed_users
-from nasclustergui.subsystems.share.users.steps import (
+from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
+from nasclustergui.subsystems.share.model.accounts import LocalGroup
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.account_steps import (
     end_import_step,
     ensure_accounts_steps,
     find_unix_user,
     full_names_steps,
     password_step,
 )
+from nasclustergui.subsystems.share.sessions.revocation import revoke_users
+from nasclustergui.subsystems.share.users import effects, plans
+from nasclustergui.subsystems.share.users.namesakes import find_former_name, release_names, with_renamed_users
 from nasclustergui.subsystems.share.users.user_list import ListedUser, UserList
 from nasclustergui.subsystems.share.users.validation import choose_id, validate_password
 

@@ -16,7 +16,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import read_state
 from nasclustergui.subsystems.share.guards import accounts_read_error, sessions_read_error
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions.cli import file_json, id_column, session_json
 from nasclustergui.subsystems.share.sessions.columns import file_columns, session_columns
 from nasclustergui.subsystems.share.sessions.model import file_handles

@@ -5,17 +5,18 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from nasclustergui.core.state_cache import cached_while_unchanged
-from nasclustergui.subsystems.share.guards import sessions_read_error
-from nasclustergui.subsystems.share.model import ShareState, SmbSession
-from nasclustergui.subsystems.share.smb.domain_names import domain_entries
-from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES
-from nasclustergui.subsystems.share.users.model import (
+from nasclustergui.subsystems.share.config.accounts import (
     ClusterAccount,
     ShareIndex,
     account_inputs,
     smb_groups,
     smb_users,
 )
+from nasclustergui.subsystems.share.guards import sessions_read_error
+from nasclustergui.subsystems.share.model.sessions import SmbSession
+from nasclustergui.subsystems.share.model.share_spec import GROUP_PREFIXES
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.smb.domain_names import domain_entries
 
 _ANONYMOUS = "(anonymous)"  # The user of a session without a login
 

@@ -16,20 +16,22 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.node_library import bundled_script
 from nasclustergui.core.plan import Consequence, Step, bullet_list, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
-from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare
-from nasclustergui.subsystems.share.permissions.storage import storage_nodes
-from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES
-from nasclustergui.subsystems.share.smb.parameters import USER_LISTS
-from nasclustergui.subsystems.share.smb.steps import share_parameter_step
-from nasclustergui.subsystems.share.users.model import (
+from nasclustergui.subsystems.share.config.accounts import (
     NON_SYSTEM_ID_RANGE,
     account_nodes,
     is_being_imported,
     is_deleted_user,
     is_id_reservation,
 )
-from nasclustergui.subsystems.share.users.steps import find_unix_user, rename_user_steps
+from nasclustergui.subsystems.share.config.parameters import USER_LISTS
+from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.share_spec import GROUP_PREFIXES
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.samba.account_steps import find_unix_user, rename_user_steps
+from nasclustergui.subsystems.share.samba.steps import share_parameter_step
+from nasclustergui.subsystems.share.storage.acl_storage import storage_nodes
 
 _NAMING_PARAMETERS = (*USER_LISTS, "force user", "force group")
 _LIST_ENTRY = re.compile(r'(?<=")[^"]+(?="(?:[\s,;]|$))|[^\s,;"]+')

@@ -11,7 +11,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import exact_time
 from nasclustergui.subsystems.share.guards import accounts_read_error, sessions_read_error
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.users.actions import domain_managed_text
 from nasclustergui.subsystems.share.users.listing import list_people
 from nasclustergui.subsystems.share.users.view import AccountsTable, GroupsTable, PeopleTable

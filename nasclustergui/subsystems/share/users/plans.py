@@ -16,13 +16,7 @@ from nasclustergui.subsystems.share.access.consequences import (
     membership_consequences,
 )
 from nasclustergui.subsystems.share.access.prediction import with_accounts, with_login, without_login
-from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
-from nasclustergui.subsystems.share.model import DRIVER, LocalGroup, LocalUser, ShareNode, ShareState
-from nasclustergui.subsystems.share.sessions.revocation import kept_session_consequences, revoke_users
-from nasclustergui.subsystems.share.smb.affected import endpoints_admitting_others
-from nasclustergui.subsystems.share.users import effects
-from nasclustergui.subsystems.share.users.files import file_consequences, transfer_steps
-from nasclustergui.subsystems.share.users.model import (
+from nasclustergui.subsystems.share.config.accounts import (
     NON_SYSTEM_ID_RANGE,
     AccountState,
     ClusterAccount,
@@ -33,8 +27,12 @@ from nasclustergui.subsystems.share.users.model import (
     smb_groups,
     smb_users,
 )
-from nasclustergui.subsystems.share.users.namesakes import release_names
-from nasclustergui.subsystems.share.users.steps import (
+from nasclustergui.subsystems.share.config.affected import endpoints_admitting_others
+from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, LocalUser
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
+from nasclustergui.subsystems.share.samba.account_steps import (
     account_postcondition,
     account_state_step,
     copy_accounts_steps,
@@ -46,6 +44,10 @@ from nasclustergui.subsystems.share.users.steps import (
     password_step,
     reserve_id_step,
 )
+from nasclustergui.subsystems.share.sessions.revocation import kept_session_consequences, revoke_users
+from nasclustergui.subsystems.share.users import effects
+from nasclustergui.subsystems.share.users.files import file_consequences, transfer_steps
+from nasclustergui.subsystems.share.users.namesakes import release_names
 from nasclustergui.subsystems.share.users.validation import (
     choose_id,
     parse_full_name,

@@ -6,7 +6,7 @@ from nasclustergui.core.actions import action_items, object_action_items
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import open_row_action_id
 from nasclustergui.core.search import SearchItem, SearchKind
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.users.actions import group_actions, user_actions
 from nasclustergui.subsystems.share.users.listing import list_groups, list_people
 

@@ -17,9 +17,11 @@ from nasclustergui.subsystems.share.access.routes import (
     with_share_rights,
 )
 from nasclustergui.subsystems.share.availability import is_share_disabled
-from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
-from nasclustergui.subsystems.share.smb.access import list_entries
-from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES
+from nasclustergui.subsystems.share.config.admission import list_entries
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.share_spec import GROUP_PREFIXES
+from nasclustergui.subsystems.share.model.shares import SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.users.listing import ListedAccount
 
 _DOMAIN_PART = re.compile(r"^.*[\\+/]|@.*$")  # As in AD\anna and anna@ad.example.com

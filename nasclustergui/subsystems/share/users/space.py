@@ -7,10 +7,10 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.usage import UsageReport, normalize_directory
 from nasclustergui.machines.usage.history import find_last_report
 from nasclustergui.machines.usage.scan import MAX_ENTRIES
+from nasclustergui.subsystems.share.config.parameters import user_limit
 from nasclustergui.subsystems.share.home_folders.usage import UserHome, home_folders_of
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.smb.parameters import user_limit
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.storage.lookup import storage_for
 from nasclustergui.subsystems.share.users.shares import ShareAccess
 

@@ -2,7 +2,7 @@
 
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.share.availability import Status
-from nasclustergui.subsystems.share.users.model import ClusterAccount
+from nasclustergui.subsystems.share.config.accounts import ClusterAccount
 from nasclustergui.ui.theme.states import DisplayState
 
 

@@ -7,9 +7,9 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
-from nasclustergui.subsystems.share.model import ShareNode
+from nasclustergui.subsystems.share.config.accounts import NON_SYSTEM_ID_RANGE
+from nasclustergui.subsystems.share.model.nodes import ShareNode
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT
-from nasclustergui.subsystems.share.users.model import NON_SYSTEM_ID_RANGE
 
 FIRST_ID = 2000  # Leaves room for each node's own accounts
 MAX_PASSWORD_BYTES = 127

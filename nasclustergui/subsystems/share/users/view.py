@@ -10,7 +10,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.domain.status_dialog import DomainStatusDialog
 from nasclustergui.subsystems.share.guards import accounts_read_error, require_admin_node, sessions_read_error
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.objects import account_category, account_path
 from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.subsystems.share.users.actions import domain_managed_text

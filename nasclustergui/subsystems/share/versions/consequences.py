@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence
-from nasclustergui.subsystems.share.model import SmbShare
-from nasclustergui.subsystems.share.storage.version_parameters import has_unchecked_versions
+from nasclustergui.subsystems.share.config.versions import has_unchecked_versions
+from nasclustergui.subsystems.share.model.shares import SmbShare
 
 
 def version_update_consequences(share: SmbShare) -> Iterator[Consequence]:

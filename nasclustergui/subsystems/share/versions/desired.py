@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from nasclustergui.machines.programs.catalog import PREVIOUS_VERSIONS
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.versions.health import nodes_without_version_service
 from nasclustergui.subsystems.share.versions.steps import version_service_steps
 

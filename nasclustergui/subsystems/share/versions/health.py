@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.storage.version_parameters import UNIT, has_checked_versions
+from nasclustergui.subsystems.share.config.versions import UNIT, has_checked_versions
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def version_problems(state: ShareState) -> Iterator[Problem]:

@@ -7,8 +7,9 @@ from nasclustergui.core.plan import Step, in_parallel
 from nasclustergui.machines.programs.catalog import PREVIOUS_VERSIONS
 from nasclustergui.machines.programs.steps import forced_removal_step, program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.storage.version_parameters import UNIT, has_checked_versions
+from nasclustergui.subsystems.share.config.versions import UNIT, has_checked_versions
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 
 
 def version_service_steps(nodes: Iterable[str]) -> tuple[Step, ...]:

@@ -6,9 +6,9 @@ import pytest
 from PySide6.QtWidgets import QAbstractButton, QWidget
 from pytestqt.qtbot import QtBot
 
-from nasclustergui.subsystems.share.domain.model import DomainAccount
 from nasclustergui.subsystems.share.domain.search_dialog import DomainSearchDialog
 from nasclustergui.subsystems.share.domain.status_dialog import DomainStatusDialog
+from nasclustergui.subsystems.share.model.domain import DomainAccount
 from nasclustergui.subsystems.share.setup.dialog import SmbSetupDialog
 from nasclustergui.subsystems.share.smb.dialogs import CreateShareDialog
 from nasclustergui.subsystems.share.users.page import PeoplePage

@@ -6,7 +6,7 @@ from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
-from nasclustergui.subsystems.share.nfs.model import UnmanagedExport
+from nasclustergui.subsystems.share.model.nfs import UnmanagedExport
 from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.page.page import SharesPage
 from tests.gui.page_pictures import save_screenshot, show_with_header

@@ -11,7 +11,7 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.objects import open_row_action_id
-from nasclustergui.subsystems.share.model import SambaAccount
+from nasclustergui.subsystems.share.model.accounts import SambaAccount
 from nasclustergui.subsystems.share.users.dialogs import SmbGroupDialog
 from nasclustergui.subsystems.share.users.page import PeoplePage
 from nasclustergui.subsystems.share.users.search import people_search_items

@@ -6,8 +6,8 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.plan import Risk
 from nasclustergui.subsystems.share.adoption.dialogs import AdoptExportsDialog
+from nasclustergui.subsystems.share.model.permissions import AclEntry, BindingsMissing
 from nasclustergui.subsystems.share.permissions.dialogs import PermissionsDialog
-from nasclustergui.subsystems.share.permissions.model import AclEntry, BindingsMissing
 from nasclustergui.ui.dialogs.form import DialogContext
 from tests.plans.share_adoption import NFS_FILES
 from tests.plans.share_permissions import POSIX_FOLDER, WINDOWS_FOLDER

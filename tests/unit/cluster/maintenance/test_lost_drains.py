@@ -15,7 +15,7 @@ from nasclustergui.subsystems.balancer.checks import ServerStatesAre
 from nasclustergui.subsystems.balancer.lifecycle import lifecycle_steps
 from nasclustergui.subsystems.balancer.model import ServerStatus
 from nasclustergui.subsystems.share.lifecycle import drain_renewal_steps
-from nasclustergui.subsystems.share.model import CtdbFlag
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag
 from tests.support.balancer_scenes import server
 from tests.support.impact_states import cluster
 from tests.support.node_removal_states import ETCD

@@ -11,7 +11,7 @@ from nasclustergui.cluster.power.shutdown_plans import plan_node_shutdown
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.recorded.pools import state, volume
 from tests.recorded.power_states import RUNNING, power_facts

@@ -8,7 +8,7 @@ from nasclustergui.cluster.file_server.restore.failover import on_target_holder,
 from nasclustergui.cluster.file_server.restore.model import FileRestoreSpec, LocationKind, RestoreLocation
 from nasclustergui.cluster.file_server.restore.safeguards import subvolume_snapshot_steps
 from nasclustergui.core.errors import InvalidInput, NasError
-from nasclustergui.subsystems.share.failover.model import Subvolume, SubvolumeReport, SubvolumeSnapshot
+from nasclustergui.subsystems.share.model.failover import Subvolume, SubvolumeReport, SubvolumeSnapshot
 from tests.support.failover_states import HEALTHY, MOVING, with_holder
 from tests.support.restore_scenes import BACKUP, TIME
 

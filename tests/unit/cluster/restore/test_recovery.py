@@ -20,11 +20,11 @@ from nasclustergui.subsystems.gluster.snapshots.saved_schedules import (
     volume_schedule_steps,
 )
 from nasclustergui.subsystems.gluster.snapshots.schedule_script import SERVICE_TEMPLATE, TIMER_TEMPLATE
-from nasclustergui.subsystems.share.model import LocalGroup, LocalUser
+from nasclustergui.subsystems.share.config.subvolumes import share_schedules
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, LocalUser
 from nasclustergui.subsystems.share.recovery.owners import owner_steps
 from nasclustergui.subsystems.share.recovery.saved import SavedFile
 from nasclustergui.subsystems.share.recovery.schedules import with_volume_schedules
-from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 from tests.plans import domain
 from tests.plans.recovery import EARLIER_FILES, FILES, NEW_CLUSTER, NT_HASH, facts
 from tests.support import failover_states

@@ -20,7 +20,7 @@ from nasclustergui.machines.block_devices.model import DiskFinding, DiskFindingK
 from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind
 from nasclustergui.machines.joining.model import PortStatus
 from nasclustergui.machines.packages import required_packages
-from nasclustergui.subsystems.share.failover.facts import OsdDisk, PoolFacts
+from nasclustergui.subsystems.share.holders.facts import OsdDisk, PoolFacts
 from nasclustergui.subsystems.share.setup.model import CtdbFacts
 from tests.support.setup_facts import BLANK_DISK, FAILOVER_VOLUME, completed_facts, failover_facts, fresh_facts
 from tests.support.setup_surveys import DESCRIPTION, report_with, survey

@@ -17,30 +17,25 @@ from nasclustergui.core.undo import undo_plan
 from nasclustergui.subsystems.share.access.consequences import access_consequences
 from nasclustergui.subsystems.share.access.grants import other_routes, share_grants
 from nasclustergui.subsystems.share.access.health import access_problems
-from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.access.prediction import with_accounts
-from nasclustergui.subsystems.share.model import (
-    LocalGroup,
-    LocalUser,
-    LoginRefusal,
-    PoolVolume,
-    SambaAccount,
-    ShareNode,
-    ShareState,
-)
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, NfsServer, NfsState, Squash
+from nasclustergui.subsystems.share.config.accounts import AccountState, id_reservation, smb_groups
+from nasclustergui.subsystems.share.config.admission import nobody_admitted_reason
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, LocalUser, LoginRefusal, SambaAccount
+from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsExport, NfsServer, NfsState, Squash
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.permissions import AclEntry, Permissions
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.volumes import PoolVolume
 from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.parse.permissions import parse_share_acls
+from nasclustergui.subsystems.share.permissions.closing_plans import plan_close_to_others
 from nasclustergui.subsystems.share.permissions.editing import with_entry
 from nasclustergui.subsystems.share.permissions.gains import directory_gains
-from nasclustergui.subsystems.share.permissions.model import AclEntry, Permissions
 from nasclustergui.subsystems.share.permissions.plans import plan_set_permissions
-from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason
-from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.samba.account_steps import copy_accounts_steps
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from nasclustergui.subsystems.share.users import plans as users
-from nasclustergui.subsystems.share.users.model import AccountState, id_reservation, smb_groups
-from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
 from tests.support.shares import DOMAIN_MEMBERS, NODE, NODES, OFFICE, PROFILE, share, with_mode, with_nodes
 
 PRODUCTION = replace(PROFILE, environment=Environment.PROD)

@@ -12,8 +12,8 @@ from nasclustergui.subsystems.share.adoption.model import AdoptedExports, SambaF
 from nasclustergui.subsystems.share.adoption.nfs_plans import plan_adopt_exports
 from nasclustergui.subsystems.share.adoption.smb_conf import without_share
 from nasclustergui.subsystems.share.adoption.smb_plans import plan_adopt_share
+from nasclustergui.subsystems.share.model.nfs import GANESHA_NOBODY, NfsConfig, Squash
 from nasclustergui.subsystems.share.nfs.config import parse_config, render_config
-from nasclustergui.subsystems.share.nfs.model import GANESHA_NOBODY, NfsConfig, Squash
 from nasclustergui.subsystems.share.removal.plans import plan_remove_smb
 from nasclustergui.subsystems.share.setup.model import CtdbFacts
 from tests.plans.share_adoption import IN_FILE, NFS_FILES, SAMBA_FILES

@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.subsystems.share.announcements.health import announcement_problems
-from nasclustergui.subsystems.share.model import AnnouncerFault, ShareState
+from nasclustergui.subsystems.share.model.nodes import AnnouncerFault
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.parse.config import parse_announcer_fault
 from nasclustergui.subsystems.share.server.plans import requires_signing
 from nasclustergui.subsystems.share.setup.membership import join_steps, leave_steps

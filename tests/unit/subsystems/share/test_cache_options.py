@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.subsystems.share.cache_health import cache_problems
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.config.parameters import ShareSpec, new_parameters
+from nasclustergui.subsystems.share.config.workloads import WorkloadProfile
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.parse.config import _parse_volume, _served_shares
-from nasclustergui.subsystems.share.smb.parameters import ShareSpec, new_parameters
 from nasclustergui.subsystems.share.smb.unsafe_parameters import unsafe_parameter_problems
 from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
-from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 from tests.support.nfs import with_servers
 from tests.support.share_speed import MEASURABLE, volume_options
 from tests.support.shares import NODES, PROFILE, with_nodes

@@ -11,7 +11,7 @@ from dataclasses import asdict
 import pytest
 
 from nasclustergui.core.resources import bundled_path
-from nasclustergui.subsystems.share.changes.model import RETENTION_DAYS, ChangeQuery
+from nasclustergui.subsystems.share.model.changes import RETENTION_DAYS, ChangeQuery
 from tests.support.change_log import samba_message as message
 from tests.support.node_scripts import node_script
 

@@ -7,11 +7,11 @@ import pytest
 from nasclustergui.core.errors import AlreadyInEffect, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.share.changes.desired import change_log_needs
-from nasclustergui.subsystems.share.changes.model import ChangeCollector, ChangeQuery
-from nasclustergui.subsystems.share.changes.parameters import can_leave_journal
 from nasclustergui.subsystems.share.changes.read import read_changes
-from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
+from nasclustergui.subsystems.share.config.change_log import can_leave_journal
+from nasclustergui.subsystems.share.config.parameters import edited_parameters, share_spec
+from nasclustergui.subsystems.share.model.changes import ChangeCollector, ChangeQuery
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from nasclustergui.subsystems.share.smb.presets import preset_spec
 from nasclustergui.subsystems.share.smb.update_plans import plan_update_share

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.core.share_volume import FailoverShareVolume, GlusterShareVolume
-from nasclustergui.subsystems.share.model import SmbShare
-from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import new_parameters, share_spec
+from nasclustergui.subsystems.share.config.parameters import new_parameters, share_spec
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.storage.conversion import convert_share
 from nasclustergui.subsystems.share.storage.failover import FILE_ID_PARAMETERS
 

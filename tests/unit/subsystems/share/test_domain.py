@@ -13,11 +13,12 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.share.domain.endpoints import LOGIN_PROBE, domain_probes
 from nasclustergui.subsystems.share.domain.faults import find_fault
 from nasclustergui.subsystems.share.domain.health import membership_problems
-from nasclustergui.subsystems.share.domain.model import DomainFacts, DomainLookup
 from nasclustergui.subsystems.share.domain.plans import plan_join_domain, plan_leave_domain
 from nasclustergui.subsystems.share.domain.status import read_domain_status
 from nasclustergui.subsystems.share.domain.validation import parse_realm
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.model.domain import DomainFacts, DomainLookup
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
 from nasclustergui.subsystems.share.smb.domain_names import domain_name_probes

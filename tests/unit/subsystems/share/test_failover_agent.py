@@ -9,7 +9,7 @@ import pytest
 from nasclustergui.core.failover_volumes import FAILOVER_CEPH_USER, FAILOVER_POOL
 from nasclustergui.core.resources import bundled_path
 from nasclustergui.core.share_volume import FAILOVER_ROOT
-from nasclustergui.subsystems.share.failover import model
+from nasclustergui.subsystems.share.model import failover as model
 
 pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:

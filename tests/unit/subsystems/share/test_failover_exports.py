@@ -11,12 +11,12 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.failover.plans import plan_delete_failover_volume
+from nasclustergui.subsystems.share.model.nfs import NfsConfig
 from nasclustergui.subsystems.share.nfs.columns import export_rows, mount_command
 from nasclustergui.subsystems.share.nfs.config import edited_exports, parse_config, render_config
 from nasclustergui.subsystems.share.nfs.endpoints import nfs_endpoints
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
 from nasclustergui.subsystems.share.nfs.impact import nfs_impact, nfs_takeover_effects, pending_exports
-from nasclustergui.subsystems.share.nfs.model import NfsConfig
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export
 from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs

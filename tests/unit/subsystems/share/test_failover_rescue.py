@@ -8,9 +8,9 @@ import pytest
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.resources import bundled_path
-from nasclustergui.subsystems.share.failover.reports import RescueReport
 from nasclustergui.subsystems.share.failover.rescue.health import rescue_problems
 from nasclustergui.subsystems.share.failover.rescue.plans import plan_end_rescue, plan_rescue
+from nasclustergui.subsystems.share.model.failover_reports import RescueReport
 from tests.support.failover_states import HEALTHY, HOLDER_UNREAD, ONE_LEFT, RESCUING, with_rescue
 from tests.support.shares import with_nodes
 

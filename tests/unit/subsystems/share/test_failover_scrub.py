@@ -12,10 +12,10 @@ from nasclustergui.cluster.file_server.protection.report import protection_repor
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.share.failover.health import failover_problems
-from nasclustergui.subsystems.share.failover.reports import ScrubPhase
 from nasclustergui.subsystems.share.failover.scrub.plans import plan_schedule_scrub, plan_start_scrub, plan_stop_scrub
 from nasclustergui.subsystems.share.failover.scrub.texts import brief_scrub_text
 from nasclustergui.subsystems.share.failover.status import volume_status
+from nasclustergui.subsystems.share.model.failover_reports import ScrubPhase
 from tests.recorded.states import having
 from tests.support import cluster_scenes
 from tests.support.failover_states import DAMAGED, GIVEN_UP, SCRUBBED, with_holder

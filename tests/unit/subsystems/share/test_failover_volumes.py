@@ -15,33 +15,35 @@ from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.monitoring.scraping.probes import monitored_probes
 from nasclustergui.subsystems.share.access.routes import entry_points
 from nasclustergui.subsystems.share.availability import serving_nodes, share_status
+from nasclustergui.subsystems.share.config.parameters import edited_parameters, new_parameters, share_spec
 from nasclustergui.subsystems.share.ctdb.address_plans import plan_change_floating_addresses
 from nasclustergui.subsystems.share.domain.plans import plan_update_dns
 from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
 from nasclustergui.subsystems.share.endpoints import endpoints, lasting_endpoints
 from nasclustergui.subsystems.share.failover.desired import failover_needs
-from nasclustergui.subsystems.share.failover.facts import HolderFacts, OsdDisk, PoolFacts
-from nasclustergui.subsystems.share.failover.model import AgentPhase, FailoverVolumeSpec
 from nasclustergui.subsystems.share.failover.move_plans import (
     plan_change_volume_address,
     plan_grow_failover_volume,
     plan_move_failover_volume,
 )
-from nasclustergui.subsystems.share.failover.parse import parse_agents
 from nasclustergui.subsystems.share.failover.plans import plan_create_failover_volume, plan_delete_failover_volume
-from nasclustergui.subsystems.share.failover.validation import parse_volume_size
 from nasclustergui.subsystems.share.health import problems
+from nasclustergui.subsystems.share.holders.facts import HolderFacts, OsdDisk, PoolFacts
+from nasclustergui.subsystems.share.holders.validation import parse_volume_size
 from nasclustergui.subsystems.share.impact import impact
 from nasclustergui.subsystems.share.lifecycle import lifecycle_steps, pending_recovery
 from nasclustergui.subsystems.share.merge import NodeReport, build_state
-from nasclustergui.subsystems.share.model import BIN_PREPARER, CtdbFlag, ShareState
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag
+from nasclustergui.subsystems.share.model.failover import AgentPhase, FailoverVolumeSpec
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.model.shares import BIN_PREPARER
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.parse.failover import parse_agents
 from nasclustergui.subsystems.share.parse.status import NodeStatus
 from nasclustergui.subsystems.share.removal.plans import plan_remove_smb
 from nasclustergui.subsystems.share.round_trips import enable_steps
-from nasclustergui.subsystems.share.smb.bin_guard import bin_guard_needs
+from nasclustergui.subsystems.share.samba.bin_guard import bin_guard_needs
 from nasclustergui.subsystems.share.smb.connect import server_addresses, server_names
-from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import edited_parameters, new_parameters, share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from nasclustergui.subsystems.share.smb.presets import preset_spec
 from nasclustergui.subsystems.share.storage.conversion import convert_share

@@ -26,8 +26,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk
 from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.monitoring.alerts.matchers import alert_labels
+from nasclustergui.subsystems.share.config.parameters import edited_parameters, share_spec
 from nasclustergui.subsystems.share.file_import import cli, plans
-from nasclustergui.subsystems.share.file_import.health import import_problems, import_status
+from nasclustergui.subsystems.share.file_import.health import import_problems
 from nasclustergui.subsystems.share.file_import.lifecycle import read_import_leave_steps
 from nasclustergui.subsystems.share.file_import.model import (
     SYSTEM_FOLDERS,
@@ -46,8 +47,7 @@ from nasclustergui.subsystems.share.file_import.validation import (
     source_address,
     suggested_permissions,
 )
-from nasclustergui.subsystems.share.model import ImportStatus, UnfinishedImport
-from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
+from nasclustergui.subsystems.share.model.imports import ImportStatus, UnfinishedImport
 from tests.plans.share_import import (
     CHECKED,
     COPIED,
@@ -298,10 +298,10 @@ def test_runs_tell_the_stage_and_the_next_step(
 @pytest.mark.parametrize("status", ImportStatus)
 def test_unfinished_import_is_a_problem_only_if_it_is_known_to_be_stuck(status: ImportStatus) -> None:
     state = with_nodes(OFFICE, "node2", unfinished_imports=(UnfinishedImport("Team", status),))
-    assert (import_status(state, "team"), import_status(state, "sales")) == (status, None)
+    assert (state.import_status("team"), state.import_status("sales")) == (status, None)
     assert bool(list(import_problems(state))) is (status is ImportStatus.STUCK)
     unread = with_nodes(state, "node2", error="down")
-    assert import_status(unread, "team") is ImportStatus.UNFINISHED
+    assert unread.import_status("team") is ImportStatus.UNFINISHED
     assert not list(import_problems(unread))
 
 

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.subsystems.share.model import LocalGroup, LocalUser
-from nasclustergui.subsystems.share.smb.model import ShareSpec
-from nasclustergui.subsystems.share.smb.validation import with_account_names
+from nasclustergui.subsystems.share.config.validation import with_account_names
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, LocalUser
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
 from tests.support.shares import OFFICE
 
 NODE = OFFICE.nodes[0]

@@ -10,14 +10,15 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.share_volume import FailoverShareVolume, GlusterShareVolume
-from nasclustergui.subsystems.share.failover.model import SubvolumeReport
+from nasclustergui.subsystems.share.config.parameters import edited_parameters, share_spec
 from nasclustergui.subsystems.share.file_import.validation import find_destination
 from nasclustergui.subsystems.share.health import problems
 from nasclustergui.subsystems.share.home_folders.read import parse_reports
 from nasclustergui.subsystems.share.home_folders.usage import home_folders_of, home_usage_text
-from nasclustergui.subsystems.share.model import HomeFolder, ShareState
-from nasclustergui.subsystems.share.smb.model import SharePurpose
-from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
+from nasclustergui.subsystems.share.model.failover import SubvolumeReport
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.usage import HomeFolder
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from nasclustergui.subsystems.share.smb.presets import preset_spec
 from nasclustergui.subsystems.share.storage.conversion import convert_share

@@ -10,12 +10,12 @@ import pytest
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.internal_names import INTERNAL_NAMES
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
 from nasclustergui.subsystems.share.nfs.directory import directory_steps
 from nasclustergui.subsystems.share.nfs.plans import plan_create_export
 from nasclustergui.subsystems.share.nfs.validation import validate_export
-from nasclustergui.subsystems.share.permissions.storage import normalize_path
-from nasclustergui.subsystems.share.smb.model import ShareSpec
-from nasclustergui.subsystems.share.smb.steps import directory_step
+from nasclustergui.subsystems.share.samba.steps import directory_step
+from nasclustergui.subsystems.share.storage.acl_storage import normalize_path
 from tests.support.nfs import BUILDS, SERVING
 from tests.support.node_scripts import node_script
 from tests.support.platforms import needs_linux

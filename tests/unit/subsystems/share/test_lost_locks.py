@@ -9,7 +9,7 @@ from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.share.ctdb.plans import plan_move_address
 from nasclustergui.subsystems.share.impact import impact
 from nasclustergui.subsystems.share.lifecycle import lifecycle_steps
-from nasclustergui.subsystems.share.model import OpenFile
+from nasclustergui.subsystems.share.model.sessions import OpenFile
 from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
 from tests.support.shares import SESSION, with_caching_mounts
 

@@ -10,14 +10,14 @@ from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.recipe import with_steps_of_chained_plans
 from nasclustergui.subsystems.backup.coverage import JobCoverage, moved_sources
 from nasclustergui.subsystems.backup.model import BackupSource
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.move import MoveRecord, MoveStage, move_record
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.move.copy_plans import plan_cancel_move, plan_delete_copy
 from nasclustergui.subsystems.share.move.health import move_problems
-from nasclustergui.subsystems.share.move.model import MoveRecord, MoveStage, move_record
 from nasclustergui.subsystems.share.move.plans import plan_move_share
 from nasclustergui.subsystems.share.move.read import MoveFacts
 from nasclustergui.subsystems.share.nfs.config import parse_config
-from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share
 from tests.plans.share_import import CHECKED, facts_after
 from tests.support import backup_jobs, nfs

@@ -10,13 +10,16 @@ import pytest
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, SambaAccount, ShareNode, ShareState, SmbShare
+from nasclustergui.subsystems.share.config.accounts import id_reservation
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, LocalUser, SambaAccount
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.recovery.later_accounts import skip_ids_steps
-from nasclustergui.subsystems.share.smb.model import SharePurpose
+from nasclustergui.subsystems.share.samba.account_steps import copy_accounts_steps
 from nasclustergui.subsystems.share.users.import_plans import plan_import_users
-from nasclustergui.subsystems.share.users.model import id_reservation
 from nasclustergui.subsystems.share.users.plans import plan_add_user
-from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
 from nasclustergui.subsystems.share.users.user_list import parse_user_list
 from tests.support.shares import ALICE, BOB, MOUNT, NODE, NODES, OFFICE, share, with_nodes
 

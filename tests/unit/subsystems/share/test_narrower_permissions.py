@@ -13,8 +13,8 @@ import pytest
 
 from nasclustergui.core.codec import from_json_data, to_json_data
 from nasclustergui.core.resources import resource_text
+from nasclustergui.subsystems.share.model.permissions import PROTECTED, Acl, AclEntry, KeptPermissions
 from nasclustergui.subsystems.share.permissions.editing import with_entry, with_mode, without_entries
-from nasclustergui.subsystems.share.permissions.model import PROTECTED, Acl, AclEntry, KeptPermissions
 from tests.lab.share_permissions import GROUPS, USERS, random_posix_acl
 from tests.unit.subsystems.share.test_permissions_job import Share
 

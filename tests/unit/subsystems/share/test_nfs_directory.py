@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.errors import InvalidInput
+from nasclustergui.subsystems.share.model.nfs import NfsExport, Squash
 from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.directory import directory_steps, plan_set_export_owner
-from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
 from tests.support.nfs import BUILDS, SERVING
 from tests.support.platforms import needs_linux
 

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.resources import resource_text
+from nasclustergui.subsystems.share.model.nfs import NfsConfig
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, render_config
-from nasclustergui.subsystems.share.nfs.model import NfsConfig
 from tests.support.nfs import CONFIG
 from tests.support.platforms import needs_linux
 

@@ -8,6 +8,7 @@ import pytest
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, NameTaken, UnexpectedOutput
 from nasclustergui.core.impact import FailureScenario, Harm
+from nasclustergui.subsystems.share.model.nfs import NfsExport, NfsServer, UnmanagedExport
 from nasclustergui.subsystems.share.nfs import drift
 from nasclustergui.subsystems.share.nfs.columns import mount_command
 from nasclustergui.subsystems.share.nfs.config import parse_config
@@ -20,7 +21,6 @@ from nasclustergui.subsystems.share.nfs.impact import (
     nfs_takeover_effects,
     pending_exports,
 )
-from nasclustergui.subsystems.share.nfs.model import NfsExport, NfsServer, UnmanagedExport
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export, plan_delete_export
 from nasclustergui.subsystems.share.nfs.read import parse_server
 from nasclustergui.subsystems.share.nfs.risks import NfsRisk

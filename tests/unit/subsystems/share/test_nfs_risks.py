@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.subsystems.share.model.nfs import NfsExport, Squash
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.move.exports import create_export_steps
-from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export
 from nasclustergui.subsystems.share.nfs.risks import NfsRisk
-from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from tests.support import failover_nfs
 from tests.support.nfs import BUILDS, SERVING

@@ -7,9 +7,9 @@ import pytest
 
 from nasclustergui.core.command import Result
 from nasclustergui.core.events import Problem, Severity
+from nasclustergui.subsystems.share.model.nfs import NfsState
 from nasclustergui.subsystems.share.nfs.config import render_config
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
-from nasclustergui.subsystems.share.nfs.model import NfsState
 from nasclustergui.subsystems.share.nfs.read import parse_server
 from tests.support.nfs import CONFIG, SERVING
 

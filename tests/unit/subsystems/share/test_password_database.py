@@ -6,7 +6,7 @@ from nasclustergui.core.command import Result
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.share.availability import displayed_node_status, serving_nodes
 from nasclustergui.subsystems.share.ctdb.health import _node_problems
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.parse.config import NodeConfig, _with_accounts
 from tests.support.shares import OFFICE, STANDALONE, with_nodes
 

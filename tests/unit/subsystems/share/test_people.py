@@ -13,9 +13,12 @@ from nasclustergui.machines.usage.history import keep_report
 from nasclustergui.subsystems.share.access.consequences import access_consequences
 from nasclustergui.subsystems.share.access.grants import share_grants
 from nasclustergui.subsystems.share.access.prediction import users_with_changes, with_accounts
-from nasclustergui.subsystems.share.model import LocalGroup, PoolVolume, SambaAccount, ShareState, SmbShare
+from nasclustergui.subsystems.share.config.admission import nobody_admitted_reason
+from nasclustergui.subsystems.share.model.accounts import LocalGroup, SambaAccount
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.volumes import PoolVolume
 from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
-from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason
 from nasclustergui.subsystems.share.users.listing import list_groups, list_people
 from nasclustergui.subsystems.share.users.shares import ShareAccess, find_share_access
 from nasclustergui.subsystems.share.users.space import OwnedFiles, list_home_folders, read_owned_files

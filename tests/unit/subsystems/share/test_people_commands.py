@@ -10,7 +10,7 @@ import pytest
 
 from nasclustergui.core.errors import NotFound, ServiceDown
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.users import list_cli
 from tests.support.people_states import IN_DOMAIN
 from tests.support.shares import NODES, OFFICE, with_nodes

@@ -6,10 +6,8 @@ import pytest
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.undo import undo_plan
-from nasclustergui.subsystems.share.model import PoolVolume, ShareNode
-from nasclustergui.subsystems.share.permissions import editing
-from nasclustergui.subsystems.share.permissions.effective_access import effective_access
-from nasclustergui.subsystems.share.permissions.model import (
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.permissions import (
     POSIX_DEFAULT,
     AclEntry,
     DomainAccountStatus,
@@ -17,9 +15,12 @@ from nasclustergui.subsystems.share.permissions.model import (
     ShareLogin,
     UserIdentity,
 )
+from nasclustergui.subsystems.share.model.volumes import PoolVolume
+from nasclustergui.subsystems.share.permissions import editing
+from nasclustergui.subsystems.share.permissions.effective_access import effective_access
 from nasclustergui.subsystems.share.permissions.plans import plan_set_permissions
 from nasclustergui.subsystems.share.permissions.share_rules import ShareRules
-from nasclustergui.subsystems.share.permissions.storage import normalize_path
+from nasclustergui.subsystems.share.storage.acl_storage import normalize_path
 from tests.plans.share_permissions import POSIX_ACL, POSIX_FOLDER, SALES_SID, WINDOWS_ACL, WINDOWS_FOLDER
 from tests.support.shares import NODE, OFFICE, share
 

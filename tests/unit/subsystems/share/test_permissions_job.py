@@ -14,10 +14,10 @@ from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import Cancelled, NodeError, OutcomeUnknown
 from nasclustergui.core.job import Job
+from nasclustergui.subsystems.share.model.permissions import Acl, AclKind, AclStorage
 from nasclustergui.subsystems.share.permissions import editing
 from nasclustergui.subsystems.share.permissions.commands import acl_command, stop_command
 from nasclustergui.subsystems.share.permissions.driver import run_propagation
-from nasclustergui.subsystems.share.permissions.model import Acl, AclKind, AclStorage
 from tests.support.ssh_server import wait_for
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="The script runs on the nodes.")

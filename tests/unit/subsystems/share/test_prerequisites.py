@@ -13,13 +13,13 @@ from nasclustergui.subsystems.gluster.quota.read import omits_shards
 from nasclustergui.subsystems.gluster.quota.text import status_label, worst_problem
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.availability import takeover_fault
-from nasclustergui.subsystems.share.changes.model import ChangeCollector
 from nasclustergui.subsystems.share.domain.health import name_service_problems
 from nasclustergui.subsystems.share.domain.status import require_working_membership
+from nasclustergui.subsystems.share.model.changes import ChangeCollector
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
 from nasclustergui.subsystems.share.parse.config import parse_journal_filter
 from nasclustergui.subsystems.share.server.plans import plan_change_smb_server
 from nasclustergui.subsystems.share.size_limits.usage import used_bytes
-from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from tests.plans.gluster import DATA, POOL
 from tests.support.shares import ANNOUNCED, DOMAIN_MEMBERS, NODES, SHARDED, WITHOUT_NAME_SERVICE, with_nodes

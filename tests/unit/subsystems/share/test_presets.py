@@ -9,13 +9,13 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.subsystems.gluster.quota.model import VolumeQuota
 from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget
 from nasclustergui.subsystems.share.announcements.model import ANNOUNCE_PARAMETER, AnnouncerFacts
-from nasclustergui.subsystems.share.model import ShareUsage
+from nasclustergui.subsystems.share.config.parameters import edited_parameters, new_parameters, share_spec
+from nasclustergui.subsystems.share.config.validation import parse_size_limit
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.model.usage import ShareUsage
 from nasclustergui.subsystems.share.server.plans import plan_change_smb_server
-from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import edited_parameters, new_parameters, share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from nasclustergui.subsystems.share.smb.presets import preset_spec
-from nasclustergui.subsystems.share.smb.validation import parse_size_limit
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.plans.gluster import DATA, POOL
 from tests.support.shares import BUDGET, MOUNT, NODE, NODES, OFFICE, SIZE_LIMITED, share, with_nodes

@@ -5,15 +5,17 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.subsystems.share.model import ShareState, SmbShare, VolumeMount
-from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.config.versions import checked_version_changes
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.volumes import VolumeMount
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
 from nasclustergui.subsystems.share.smb.updates import with_outdated_settings
-from nasclustergui.subsystems.share.storage.version_parameters import checked_version_changes
+from nasclustergui.subsystems.share.storage.snapshot_plans import plan_close_snapshots
 from nasclustergui.subsystems.share.users.plans import plan_edit_group, plan_edit_user
 from nasclustergui.subsystems.share.versions.desired import version_service_needs
-from nasclustergui.subsystems.share.versions.plans import plan_close_snapshots
 from tests.support.shares import MOUNT, NODES, OFFICE, share, with_nodes
 
 INSTALLATION = "Install the service for previous versions"

@@ -1,6 +1,6 @@
 """Which shares a problem affects."""
 
-from nasclustergui.subsystems.share.model import ShareDirectory
+from nasclustergui.subsystems.share.model.nodes import ShareDirectory
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.support.shares import NODES, OFFICE, share, with_nodes
 

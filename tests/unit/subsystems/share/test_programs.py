@@ -3,8 +3,8 @@
 import pytest
 
 from nasclustergui.core.errors import AlreadyInEffect
+from nasclustergui.subsystems.share.config.parameters import ALLOW_EXECUTE
 from nasclustergui.subsystems.share.parse.config import _served_shares
-from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from tests.support.shares import OFFICE, WITHOUT_PROGRAMS, share
 

@@ -8,7 +8,7 @@ import pytest
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.profile import ServiceProfile
 from nasclustergui.machines.config_copy import ConfigFile
-from nasclustergui.subsystems.share.model import LocalUser
+from nasclustergui.subsystems.share.model.accounts import LocalUser
 from nasclustergui.subsystems.share.rebuild import nodes_file_lines, restore_steps, with_private_address
 from nasclustergui.subsystems.share.setup.member_config import MemberConfig, adapt_files
 from tests.plans.smb_setup import CTDB, TWO_MEMBERS, changed

@@ -9,10 +9,10 @@ from unittest.mock import Mock
 import pytest
 
 from nasclustergui.core.errors import InvalidInput
+from nasclustergui.subsystems.share.config.parameters import RECYCLE_DAYS
+from nasclustergui.subsystems.share.config.recycle_bins import KEEP_TREE, ROOT_PREEXEC
 from nasclustergui.subsystems.share.health import problems
-from nasclustergui.subsystems.share.smb.bin_guard import bin_guard_needs
-from nasclustergui.subsystems.share.smb.bin_parameters import KEEP_TREE, ROOT_PREEXEC
-from nasclustergui.subsystems.share.smb.parameters import RECYCLE_DAYS
+from nasclustergui.subsystems.share.samba.bin_guard import bin_guard_needs
 from tests.support.node_scripts import node_script
 from tests.support.platforms import needs_linux
 from tests.support.shares import NODES, OFFICE, share, with_bins, with_nodes

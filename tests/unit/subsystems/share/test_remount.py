@@ -9,7 +9,8 @@ import pytest
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.subsystems.share.cache_health import cache_problems
-from nasclustergui.subsystems.share.model import CtdbFlag, MountOrigin, PoolVolume
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag
+from nasclustergui.subsystems.share.model.volumes import MountOrigin, PoolVolume
 from nasclustergui.subsystems.share.mounts import UNCACHED_OPTIONS
 from nasclustergui.subsystems.share.parse.status import _long_caches
 from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.local.reached_services import ReachedServices
-from nasclustergui.subsystems.share.model import SmbShare
-from nasclustergui.subsystems.share.smb.host_rules import admits_address
-from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
+from nasclustergui.subsystems.share.config.host_rules import admits_address
+from nasclustergui.subsystems.share.config.parameters import edited_parameters, share_spec
+from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.smb.restrictions import find_new_restrictions
 from tests.support.shares import share
 

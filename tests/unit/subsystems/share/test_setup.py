@@ -16,7 +16,9 @@ from nasclustergui.machines.addresses import EXCLUDE_CTDB_IPS_SCRIPT
 from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.share.lifecycle import lifecycle_steps
-from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, CtdbMember, PublicAddress, ShareNode, ShareState
+from nasclustergui.subsystems.share.model.ctdb import Ctdb, CtdbFlag, CtdbMember, PublicAddress
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.setup.config import DROP_IN_FILE, LOG_FILTER, NODES_FILE, ctdb_files
 from nasclustergui.subsystems.share.setup.drop_in import read_drop_in_needs
 from nasclustergui.subsystems.share.setup.membership import join_steps, leave_steps

@@ -2,7 +2,7 @@
 
 import pytest
 
-from nasclustergui.subsystems.share.model import SmbShare
+from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.smb.columns import share_columns
 from nasclustergui.ui.tables.columns import build_text_rows
 from tests.support.shares import OFFICE

@@ -10,7 +10,9 @@ from nasclustergui.core.profile import ServiceProfile
 from nasclustergui.machines.daemons.coverage import DaemonInventory
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.subsystems.share import discovery
-from nasclustergui.subsystems.share.model import CtdbFlag, CtdbMember, ShareState, SmbShare
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag, CtdbMember
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.support.shares import (
     CTDB,

@@ -9,12 +9,13 @@ from hypothesis import strategies as st
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NasError, NotFound
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.config.parameters import share_spec
 from nasclustergui.subsystems.share.ctdb.plans import plan_move_address
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
 from nasclustergui.subsystems.share.smb.connect import connection_texts
-from nasclustergui.subsystems.share.smb.model import ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_delete_share, plan_edit_share
 from tests.support.shares import NODE, NODE_DOWN, NODES, OFFICE, STANDALONE, UNHEALTHY, with_nodes
 

@@ -14,16 +14,19 @@ from nasclustergui.core.probes import (
     Probe,
 )
 from nasclustergui.subsystems.share.availability import share_status
-from nasclustergui.subsystems.share.model import PoolVolume, ShareDirectory, ShareState, SmbShare
+from nasclustergui.subsystems.share.model.nodes import ShareDirectory
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.volumes import PoolVolume
 from nasclustergui.subsystems.share.nfs.config import parse_config, render_config
 from nasclustergui.subsystems.share.nfs.plans import plan_create_export
 from nasclustergui.subsystems.share.nfs.risks import NfsRisk
 from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
 from nasclustergui.subsystems.share.round_trips import disable_steps, enable_steps
-from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.samba.account_steps import copy_accounts_steps
 from nasclustergui.subsystems.share.smb.plans import plan_create_share
 from nasclustergui.subsystems.share.subsystem import SHARE
-from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
 from tests.plans.domain import JOINED
 from tests.support.nfs import BUILDS, CONFIG, SERVING, SERVING_NFS3
 from tests.support.shares import (

@@ -9,10 +9,11 @@ import pytest
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.job import Job
+from nasclustergui.subsystems.share.config.parameters import share_spec
 from nasclustergui.subsystems.share.guards import config_read_error, sessions_read_error
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.read import SambaReader
-from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.support.shares import NODES, PROFILE
 

@@ -17,7 +17,8 @@ from nasclustergui.recording.playback import Playback
 from nasclustergui.recording.smb_identities import SmbAnonymizer
 from nasclustergui.subsystems.share.domain.diagnosis import domain_problems
 from nasclustergui.subsystems.share.domain.endpoints import domain_probes
-from nasclustergui.subsystems.share.model import SambaAccount, ShareState
+from nasclustergui.subsystems.share.model.accounts import SambaAccount
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.plans.domain import JOINED, LOOKUP, REALM
 from tests.support.shares import NODE, NODES, OFFICE, PROFILE, READ_AT, UNHEALTHY, share, with_nodes

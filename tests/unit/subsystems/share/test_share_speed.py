@@ -15,14 +15,16 @@ from nasclustergui.core.undo import undo_plan
 from nasclustergui.subsystems.share.benchmark import commands
 from nasclustergui.subsystems.share.benchmark.checks import HasRoomForBenchmark
 from nasclustergui.subsystems.share.benchmark.driver import run_benchmark
-from nasclustergui.subsystems.share.benchmark.model import BenchmarkPhase, ShareBenchmarkSettings, ShareWorkload
 from nasclustergui.subsystems.share.benchmark.plans import plan_benchmark_share
 from nasclustergui.subsystems.share.benchmark.target import benchmark_target
-from nasclustergui.subsystems.share.model import CtdbFlag, PoolVolume, ShareState
-from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.config.workloads import WorkloadProfile
+from nasclustergui.subsystems.share.model.benchmark import BenchmarkPhase, ShareBenchmarkSettings, ShareWorkload
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.model.volumes import PoolVolume
 from nasclustergui.subsystems.share.smb.plans import plan_create_share
 from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
-from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 from tests.support.share_speed import MEASURABLE, volume_options
 from tests.support.shares import NODES, OFFICE, PROFILE, WITH_ROUND_TRIPS, share, with_flag, with_nodes
 

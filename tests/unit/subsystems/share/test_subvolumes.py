@@ -13,14 +13,14 @@ from nasclustergui.core.plan import Risk
 from nasclustergui.core.resources import bundled_path
 from nasclustergui.core.snapshot_schedules import SchedulePeriod, SnapshotSchedule
 from nasclustergui.subsystems.share.availability import is_share_full
-from nasclustergui.subsystems.share.failover.model import SubvolumeQuota
+from nasclustergui.subsystems.share.config.subvolumes import DFREE_COMMAND, SCHEDULES, format_schedules
 from nasclustergui.subsystems.share.health import problems
-from nasclustergui.subsystems.share.model import ShareUsage
-from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.model.failover import SubvolumeQuota
+from nasclustergui.subsystems.share.model.share_spec import ShareSpec
+from nasclustergui.subsystems.share.model.usage import ShareUsage
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from nasclustergui.subsystems.share.subvolumes import plans
 from nasclustergui.subsystems.share.subvolumes.desired import maintenance_needs
-from nasclustergui.subsystems.share.subvolumes.parameters import DFREE_COMMAND, SCHEDULES, format_schedules
 from nasclustergui.subsystems.share.subvolumes.read import parse_report, with_subvolume_limits
 from tests.support import failover_states
 from tests.support.subvolume_states import HEALTHY, LIMIT, SCHEDULED, SPEC, TROUBLES, holder_report, with_reports

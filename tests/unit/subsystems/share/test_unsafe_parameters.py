@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.config.workloads import WorkloadProfile
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.smb.unsafe_parameters import unsafe_parameter_problems
 from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
-from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 from tests.support.share_speed import MEASURABLE, volume_options
 from tests.support.shares import PROFILE, share, with_nodes
 

@@ -7,13 +7,15 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.config.posix_locking import POSIX_LOCKING
+from nasclustergui.subsystems.share.config.recycle_bins import FORMER_FILTERS
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose
+from nasclustergui.subsystems.share.model.shares import SmbShare
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.plans import plan_create_export, plan_delete_export
 from nasclustergui.subsystems.share.nfs.risks import NfsRisk
-from nasclustergui.subsystems.share.smb.bin_parameters import FORMER_FILTERS
-from nasclustergui.subsystems.share.smb.model import SharePurpose
-from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes, stock_homes_step
-from nasclustergui.subsystems.share.smb.updates import POSIX_LOCKING, parameter_updates
+from nasclustergui.subsystems.share.samba.stock_homes import nodes_with_stock_homes, stock_homes_step
+from nasclustergui.subsystems.share.smb.updates import parameter_updates
 from tests.support.nfs import BUILDS, SERVING, with_servers
 from tests.support.platforms import needs_linux
 from tests.support.shares import NODES, OFFICE, STOCK_HOMES, share

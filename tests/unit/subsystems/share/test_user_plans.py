@@ -8,9 +8,11 @@ from nasclustergui.console.plan_command import plan_lines
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.share.model import LocalUser, ShareNode, ShareState
+from nasclustergui.subsystems.share.model.accounts import LocalUser
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
+from nasclustergui.subsystems.share.samba.account_steps import copy_accounts_steps
 from nasclustergui.subsystems.share.users import plans
-from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
 from tests.support.shares import NODE, NODE_DOWN, NODES, OFFICE, with_nodes
 
 PASSWORD = "tulip and anvil"

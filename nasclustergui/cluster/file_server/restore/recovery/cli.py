@@ -12,7 +12,7 @@ from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.domain.cli import read_login
-from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
+from nasclustergui.subsystems.share.model.domain import DomainJoinSpec
 
 
 def restore_all(session: Session, options: Namespace) -> Exit:

@@ -14,7 +14,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import exact_time
 from nasclustergui.subsystems.share.domain.login_fields import DomainLoginFields
-from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
+from nasclustergui.subsystems.share.model.domain import DomainJoinSpec
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader, LatestQuery
 from nasclustergui.ui.widgets.parts import Label, as_widget, col

@@ -14,8 +14,8 @@ from nasclustergui.core.snapshot_schedules import SnapshotSchedule
 from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget
 from nasclustergui.subsystems.gluster.snapshots.saved_schedules import ScheduleTarget
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
-from nasclustergui.subsystems.share.domain.model import DomainFacts
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.domain import DomainFacts
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
 

@@ -20,10 +20,11 @@ from nasclustergui.subsystems.backup.commands import RUNNER
 from nasclustergui.subsystems.gluster.model import is_quota_enabled
 from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget, plan_enable
 from nasclustergui.subsystems.gluster.snapshots.saved_schedules import volume_schedule_steps
-from nasclustergui.subsystems.share.changes.parameters import has_change_log
-from nasclustergui.subsystems.share.changes.steps import collector_command
-from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.config.change_log import has_change_log
+from nasclustergui.subsystems.share.config.parameters import size_limit, user_limit
+from nasclustergui.subsystems.share.config.subvolumes import share_schedules
+from nasclustergui.subsystems.share.model.domain import DomainJoinSpec
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.recovery import accounts, shares
 from nasclustergui.subsystems.share.recovery.domain import domain_steps
 from nasclustergui.subsystems.share.recovery.owners import nameless_owner_steps
@@ -31,8 +32,7 @@ from nasclustergui.subsystems.share.recovery.saved import SavedServer
 from nasclustergui.subsystems.share.recovery.schedules import with_volume_schedules
 from nasclustergui.subsystems.share.recovery.server_settings import server_setting_steps
 from nasclustergui.subsystems.share.recovery.volume_kinds import conversion_consequences, on_present_volumes
-from nasclustergui.subsystems.share.smb.parameters import size_limit, user_limit
-from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
+from nasclustergui.subsystems.share.samba.change_log_steps import collector_command
 
 
 def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: str) -> Plan:

@@ -26,7 +26,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.share.announcements.read import read_announcer_facts
 from nasclustergui.subsystems.share.domain.read import read_domain_facts
 from nasclustergui.subsystems.share.guards import require_admin_node
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts, read_setup_facts
 from nasclustergui.subsystems.share.recovery.accounts import require_no_conflicts
 from nasclustergui.subsystems.share.recovery.domain import realm_to_join

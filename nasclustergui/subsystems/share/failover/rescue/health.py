@@ -7,9 +7,10 @@ from nasclustergui.core.events import Action, Problem, Resolution, Severity, Urg
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_day_and_time
-from nasclustergui.subsystems.share.failover.reports import RescueReport
 from nasclustergui.subsystems.share.failover.rescue import survivor
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.model.failover_reports import RescueReport
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _KEY = "share/failover-pool/rescue"
 

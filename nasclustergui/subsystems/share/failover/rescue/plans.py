@@ -10,7 +10,7 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.programs.catalog import FAILOVER_RESCUE
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.subsystems.share.failover.rescue import survivor
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.state import ShareState
 
 _SAMBA_UNIT = "nascluster-rescue-smbd.service"
 _LOCKED_RESOURCES = ("share", "ceph")

@@ -2,7 +2,9 @@
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.subsystems.share.model import CtdbFlag, ShareNode, ShareState
+from nasclustergui.subsystems.share.model.ctdb import CtdbFlag
+from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.state import ShareState
 
 MOUNT_ROOT = "/srv/rescue"
 

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Action, Problem, Resolution, Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.text import printable
-from nasclustergui.subsystems.share.failover.reports import ScrubReport
 from nasclustergui.subsystems.share.failover.scrub.texts import damage_text, scrub_summary
+from nasclustergui.subsystems.share.model.failover_reports import ScrubReport
 
 
 def scrub_problems(volume: str, report: ScrubReport, key: str) -> Iterator[Problem]:

@@ -8,9 +8,9 @@ from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.programs.catalog import FAILOVER_AGENT
-from nasclustergui.subsystems.share.failover.reports import ScrubPhase, ScrubReport
 from nasclustergui.subsystems.share.failover.scrub.texts import schedule_text
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model.failover_reports import ScrubPhase, ScrubReport
+from nasclustergui.subsystems.share.model.state import ShareState
 
 MAX_INTERVAL_DAYS = 365
 _PROGRAM = f"{FAILOVER_AGENT.paths[0]}/nascluster-scrub"

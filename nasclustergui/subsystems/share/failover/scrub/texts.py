@@ -3,7 +3,7 @@
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_day_and_time, short_time
-from nasclustergui.subsystems.share.failover.reports import ScrubPhase, ScrubReport
+from nasclustergui.subsystems.share.model.failover_reports import ScrubPhase, ScrubReport
 
 _NAMED_FILES = 5
 

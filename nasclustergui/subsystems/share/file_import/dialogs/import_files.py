@@ -12,6 +12,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.plan_changes import PlanChanged
+from nasclustergui.subsystems.share.config.accounts import smb_groups, smb_users
 from nasclustergui.subsystems.share.file_import import plans
 from nasclustergui.subsystems.share.file_import.dialogs.accounts import AccountMapEditor
 from nasclustergui.subsystems.share.file_import.dialogs.report import ReportTab
@@ -42,7 +43,6 @@ from nasclustergui.subsystems.share.file_import.stages import (
 from nasclustergui.subsystems.share.file_import.texts import status_label
 from nasclustergui.subsystems.share.smb.connect import connection_texts, server_names
 from nasclustergui.subsystems.share.table import ShareDialogContext
-from nasclustergui.subsystems.share.users.model import smb_groups, smb_users
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.dialogs.submission import submit_plan
 from nasclustergui.ui.jobs.background_reader import LatestQuery

@@ -24,7 +24,7 @@ from nasclustergui.subsystems.share.file_import.validation import (
     parse_source,
     suggested_permissions,
 )
-from nasclustergui.subsystems.share.model import SmbShare
+from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.widgets.list_fields import LinesEdit, PathField
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, as_widget, col, combo, side_by_side

@@ -1,0 +1,1 @@
+"""What Samba's parameters and accounts mean, and how a share's settings become parameters. No I/O and no steps."""

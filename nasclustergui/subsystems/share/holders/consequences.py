@@ -1,0 +1,62 @@
+"""What a failover volume promises, and what to expect of it on these machines."""
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.plan import Consequence
+from nasclustergui.core.units import format_size
+from nasclustergui.subsystems.share.holders.facts import HolderFacts, PoolFacts
+
+_MEMORY_PER_PART = 4_000_000_000  # For the system, and for each OSD. A machine with 4 GiB reports about this much.
+_SLOW_LINK_MEGABITS = 1000
+
+
+def recommended_memory(osd_count: int) -> int:
+    """Return the bytes that a node should have."""
+    return _MEMORY_PER_PART * (1 + osd_count)
+
+
+def durability_consequence() -> Consequence:
+    text = _(
+        "Closed files, renames and deletions then survive a crash of the node, but creating small files is slower. "
+        "A share for scratch data can have fast writes instead."
+    )
+    return Consequence(Severity.INFO, _("Each change is flushed to Ceph before it is confirmed"), text)
+
+
+def backup_consequence() -> Consequence:
+    text = _("Unlike bricks, Ceph's disks hold no readable files. The status warns until a backup job has saved it.")
+    return Consequence(Severity.WARN, _("A failover volume needs a backup"), text)
+
+
+def address_consequence(address: str, siblings: Sequence[str] = ()) -> Consequence:
+    title = _("Clients reach the volume's shares only at {address}").format(address=address)
+    text = _("It moves together with {volumes}.").format(volumes=summarize_names(siblings)) if siblings else ""
+    return Consequence(Severity.INFO, title, text)
+
+
+def expectation_consequences(pool: PoolFacts, nodes: Mapping[str, HolderFacts]) -> Iterator[Consequence]:
+    for name, node in nodes.items():
+        needed = recommended_memory(sum(disk.host == name for disk in pool.disks))
+        if 0 < node.memory < needed:
+            text = _(
+                "It has {memory}, and should have 4 GB plus 4 GB for each OSD. Under pressure, the volume can hang."
+            )
+            title = _("{node} has too little memory").format(node=name)
+            yield Consequence(Severity.WARN, title, text.format(memory=format_size(node.memory)))
+    if any(disk.is_rotational for disk in pool.disks):
+        text = _("Flushed writes can be slower than on GlusterFS, and a failover takes about 40 seconds.")
+        yield Consequence(Severity.WARN, _("Ceph uses hard disks"), text)
+    if slow := [name for name, node in nodes.items() if 0 < node.link_megabits <= _SLOW_LINK_MEGABITS]:
+        title = _("The network of {nodes} has 1 Gbit/s or less").format(nodes=summarize_names(slow))
+        yield Consequence(Severity.INFO, title, _("Each write crosses it about three times. Ceph advises 10 Gbit/s."))
+    yield Consequence(Severity.INFO, _("Reading small files and listing large folders is fast"))
+
+
+def timeouts_consequence() -> Consequence:
+    text = _(
+        "If the disks prove fast, Ceph gives up a silent OSD after 7 seconds instead of 20, for all pools. "
+        "That shortens a failover. Timeouts that you have set are kept."
+    )
+    return Consequence(Severity.INFO, _("Ceph's timeouts may be shortened"), text)
