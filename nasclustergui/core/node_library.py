@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping
 from functools import cache
 from typing import Any
 
-from nasclustergui.core.resources import resource_text
+from nasclustergui.core.resources import Script, resource_text
 
 PACKAGE = "nascluster_node"
 _IMPORT = re.compile(rf"^ *from {PACKAGE}(?:\.(?P<module>\w+) import | import (?P<modules>[\w, ]+))", re.MULTILINE)
@@ -42,7 +42,7 @@ def library_files(directory: str, sources: Iterable[str]) -> dict[str, str]:
     return {f"{directory}/{PACKAGE}/{name}.py": library_source(name) for name in names}
 
 
-def bundle_script(main_source: str, modules: Mapping[str, str] | None = None) -> str:
+def bundle_script(main_source: Script, modules: Mapping[str, str] | None = None) -> Script:
     """Return one script that needs nothing installed, for `python3 -c` or, if it is large, for `python3 -`.
 
     Args:
@@ -55,11 +55,11 @@ def bundle_script(main_source: str, modules: Mapping[str, str] | None = None) ->
         return main_source
     sources = {PACKAGE: "", **library, **own, "__main__": main_source}
     loads = (f'load_module("{name}", {_literal(source)})\n' for name, source in sources.items())
-    return "\n".join((resource_text("node", "loader.py"), *loads))
+    return Script("\n".join((resource_text("node", "loader.py"), *loads)), main_source.name)
 
 
 @cache
-def bundled_script(*names: str) -> str:
+def bundled_script(*names: str) -> Script:
     """Return a Python script of `resources/` together with the library's modules that it imports."""
     return bundle_script(resource_text(*names))
 

@@ -9,7 +9,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.dependencies import DependencyFault
 from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import FailureEffect, Harm
-from nasclustergui.core.resources import load_compact_script
+from nasclustergui.core.resources import Script, load_compact_script
 from nasclustergui.machines.scripts import shell
 
 
@@ -33,7 +33,9 @@ class BootAddresses:
 
 
 def addresses_command() -> Command:
-    script = load_compact_script("reboot", "next_boot.sh") + "print_addresses\necho @end\n"
+    script = Script(
+        load_compact_script("reboot", "next_boot.sh") + "print_addresses\necho @end\n", name="reboot/addresses"
+    )
     return shell(script).as_side_effect_free()
 
 

@@ -17,7 +17,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise, gather_outcomes
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
-from nasclustergui.core.resources import load_compact_script
+from nasclustergui.core.resources import Script, load_compact_script
 from nasclustergui.machines.package_errors import package_error
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 
@@ -34,11 +34,17 @@ _OPTIONAL_PACKAGES = {"docker-cli", "wsdd2"}  # `apt_install` skips or replaces 
 _INSTALL = """if command -v apt-get >/dev/null; then apt_install "$@"
 else dnf install -y --refresh --setopt=install_weak_deps=False $(for package; do rpm_name "$package"; done)
 fi"""
-_ARE_INSTALLED = 'for package; do installed_version "$package" >/dev/null || { echo "$package" >&2; exit 1; }; done'
-_READ = """if command -v apt-get >/dev/null; then echo @manager apt
+_ARE_INSTALLED = Script(
+    'for package; do installed_version "$package" >/dev/null || { echo "$package" >&2; exit 1; }; done',
+    name="packages/are_installed",
+)
+_READ = Script(
+    """if command -v apt-get >/dev/null; then echo @manager apt
 elif command -v dnf >/dev/null; then echo @manager dnf; fi
 for package; do version=$(installed_version "$package") && echo "@installed $package $version"; done
-echo @end"""
+echo @end""",
+    name="packages/installed",
+)
 
 
 class PackageManager(StrEnum):
@@ -159,5 +165,5 @@ def install_step(node: str, packages: Sequence[str]) -> Step:
     )
 
 
-def _query(script: str, packages: Sequence[str]) -> Command:
-    return shell(load_compact_script("packages", "rpm_name.sh", "query.sh") + script, *packages)
+def _query(script: Script, packages: Sequence[str]) -> Command:
+    return shell(script.with_prelude(load_compact_script("packages", "rpm_name.sh", "query.sh")), *packages)

@@ -70,7 +70,7 @@ def address_substitution(replacements: Mapping[str, str]) -> str:
 
 
 def read_references(node: Node, replacements: Mapping[str, str], job: Job) -> NodeReferences:
-    script = TAGGED_INTERFACES_SCRIPT + load_script("addresses", "survey.sh")
+    script = load_script("addresses", "survey.sh").with_prelude(TAGGED_INTERFACES_SCRIPT)
     command = shell(script, any_of(replacements), any_of(replacements.values()), timeout=120.0)
     tags = require_tagged_lines(node.name, node.run(command, job))
     interfaces = tags.get("interface", [])

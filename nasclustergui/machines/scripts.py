@@ -1,12 +1,11 @@
 """Helpers for running shell scripts on a node and parsing their output."""
 
-from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.command import Command, Result, Secret
-from nasclustergui.core.errors import NotRecorded, UnexpectedOutput
+from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.parallel import gather_or_raise
 
@@ -20,25 +19,6 @@ def shell(
 ) -> Command:
     """Return a command that runs the script with `sh`, passing `args` as $1, $2 and so on."""
     return Command(("sh", "-c", script, "sh", *args), timeout=timeout, stdin=stdin, stdin_secret=secret)
-
-
-def run_revised_script(node: Node, command: Command, job: Job, *, earlier_digests: Sequence[str]) -> Result:
-    """Run a `shell` command, or one of `python3 -c`, whose script has changed since a release.
-
-    A recording stores each result under the digest of its script. `earlier_digests` are those of the released scripts,
-    whose output the caller must still understand.
-    """
-    try:
-        return node.run(command, job)
-    except NotRecorded:
-        if not earlier_digests:
-            raise
-    return run_revised_script(node, as_recorded(command, earlier_digests[0]), job, earlier_digests=earlier_digests[1:])
-
-
-def as_recorded(command: Command, digest: str) -> Command:
-    """Return the command under which a recording has the result of the earlier script with that digest."""
-    return replace(command, argv=(*command.argv[:2], f"<{digest}>", *command.argv[3:]))
 
 
 def unexpected_output_error(node: str, result: Result, hint: str = "") -> UnexpectedOutput:

@@ -3,10 +3,11 @@
 import json
 import re
 import shlex
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from enum import StrEnum
 from functools import cache, lru_cache
 from hashlib import blake2b
+from itertools import product
 from typing import Any
 
 from nasclustergui.core import errors
@@ -14,6 +15,7 @@ from nasclustergui.core.codec import SCALAR_TYPES, from_json_data, to_json_data
 from nasclustergui.core.command import Command, Result, Secret, hide_secrets
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.masking import SECRET_MASK, is_secret_name, mask_secret_patterns, mask_secrets
+from nasclustergui.core.resources import Script
 from nasclustergui.core.stored import stored_fields
 from nasclustergui.recording.file import translate_parse_errors
 from nasclustergui.recording.limits import is_valid_timestamp, too_large_error
@@ -47,14 +49,39 @@ _STORED_ATTRIBUTE_NAMES = {attribute: name for name, attribute in _RENAMED_ATTRI
 
 
 def command_key(command: Command) -> str:
-    """Return a command's key in a recording: its arguments, with scripts and input replaced by digests."""
-    words = tuple(map(str, command.argv))  # str() masks secrets.
-    return _arguments_key(words) + (f"\n<{_digest(command.stdin)}" if command.stdin else "")
+    """Return a command's key in a recording: its arguments, with multi-line texts and the input as digests.
+
+    A `Script` is represented by its name. That is hashed too, or anonymizing would replace words in it.
+    """
+    return _key([_key_word(word) for word in command.argv], command.stdin)
+
+
+def playback_keys(command: Command, earlier_digests: Mapping[str, Sequence[str]]) -> Iterator[str]:
+    """Yield the command's key, and then those of releases that identified a script by the digest of its text."""
+
+    def spellings(word: str) -> Iterable[str]:
+        if not isinstance(word, Script):
+            return (_key_word(word),)
+        earlier = (f"<{digest}>" for digest in earlier_digests.get(word.name, ()))
+        return dict.fromkeys((_key_word(word), _key_word(str(word)), *earlier))
+
+    return (_key(words, command.stdin) for words in product(*map(spellings, command.argv)))
+
+
+def _key_word(word: str) -> str:
+    if isinstance(word, Script):
+        return f"<{_digest(word.name)}>"
+    text = str(word)  # str() masks secrets.
+    return f"<{_digest(text)}>" if "\n" in text else text
+
+
+def _key(words: Sequence[str], stdin: bytes) -> str:
+    return _masked_line(tuple(words)) + (f"\n<{_digest(stdin)}" if stdin else "")
 
 
 @lru_cache(2048)
-def _arguments_key(argv: tuple[str, ...]) -> str:
-    return mask_secrets(shlex.join(f"<{_digest(word)}>" if "\n" in word else word for word in argv))
+def _masked_line(words: tuple[str, ...]) -> str:
+    return mask_secrets(shlex.join(words))
 
 
 def _digest(content: str | bytes) -> str:

@@ -2,21 +2,22 @@
 
 import threading
 from bisect import bisect_right
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.clock import note_response_timestamp
 from nasclustergui.core.command import Command, Result
-from nasclustergui.core.errors import NodeError, UnexpectedOutput, Unreachable
+from nasclustergui.core.errors import NodeError, NotRecorded, UnexpectedOutput, Unreachable
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.threads import DaemonPool, Deadline, WakeupEvent
 from nasclustergui.local.credentials import CredentialCache, Credentials
-from nasclustergui.recording.answers import command_key, deserialize_link_info, deserialize_result_or_raise
-from nasclustergui.recording.file import InvalidRecording, unreadable_error
+from nasclustergui.recording.answers import deserialize_link_info, deserialize_result_or_raise, playback_keys
+from nasclustergui.recording.earlier_digests import EARLIER_DIGESTS
+from nasclustergui.recording.file import InvalidRecording, RecordedAnswer, unreadable_error
 from nasclustergui.recording.playback import TICK_INTERVAL, Playback
 from nasclustergui.recording.recorder import LINK_STATE_REQUEST, METRICS_STREAM, NODE_FACTS_REQUEST
 from nasclustergui.remote.procfs import parse_facts, parse_reading, to_sample
@@ -91,19 +92,25 @@ class PlaybackNode(SshNode):
             job.raise_if_cancelled()
         if (error := self.link.info.error) is not None:
             raise error
-        # A command that takes a cluster-wide lock, such as gluster's, gives the same response on every node.
-        recorded = self.playback.node_answer(self.name, self._recorded_key(command), any_node=bool(command.lock_name))
+        recorded = self._recorded_answer(command)
         note_response_timestamp(recorded.until)
         with self.sudo_refusals.watch(command):
             return replace(deserialize_result_or_raise(recorded.body), at=recorded.until)
 
-    def _recorded_key(self, command: Command) -> str:
-        key = command_key(command)
-        if not command.identifying_words or self.playback.latest_answer(self.name, key) is not None:
-            return key
-        start = command_key(Command(command.argv[: command.identifying_words]))
-        requests = (request for file in reversed(self.playback.files) for request in file.requests())
-        return next((text for node, text in requests if node == self.name and f"{text} ".startswith(f"{start} ")), key)
+    def _recorded_answer(self, command: Command) -> RecordedAnswer:
+        for key in self._possible_keys(command):
+            with suppress(NotRecorded):
+                # A command that takes a cluster-wide lock, such as gluster's, gives the same response on every node.
+                return self.playback.node_answer(self.name, key, any_node=bool(command.lock_name))
+        raise NotRecorded(self.name)
+
+    def _possible_keys(self, command: Command) -> Iterator[str]:
+        yield from playback_keys(command, EARLIER_DIGESTS)
+        if command.identifying_words:
+            files = reversed(self.playback.files)
+            recorded = [key for file in files for node, key in file.requests() if node == self.name]
+            for start in playback_keys(Command(command.argv[: command.identifying_words]), EARLIER_DIGESTS):
+                yield from (key for key in recorded if f"{key} ".startswith(f"{start} "))
 
     def stream(
         self, command: Command, handler: StreamHandler, job: Job, input_ready: WakeupEvent | None = None

@@ -8,7 +8,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.package_file import PackageFile
 from nasclustergui.core.plan import Step
-from nasclustergui.core.resources import load_compact_script
+from nasclustergui.core.resources import Script, load_compact_script
 from nasclustergui.machines import grafana_packages
 from nasclustergui.machines.packages import read_packages
 from nasclustergui.machines.scripts import run_tagged_script
@@ -20,7 +20,11 @@ def read_package_steps(
     node: Node, files: Mapping[str, PackageFile], job: Job, *, may_add_repository: bool
 ) -> RestoreSteps:
     """Return the installation of the packages, or skip the service if one has no source. `files` is by package."""
-    source = run_tagged_script(node, job, load_compact_script("grafana_packages", "read.sh") + "echo @end")
+    source = run_tagged_script(
+        node,
+        job,
+        Script(load_compact_script("grafana_packages", "read.sh") + "echo @end", name="grafana_packages/status"),
+    )
     missing = read_packages(node, sorted(files), job).missing(files)
     usable = {name: files[name] for name in missing if _exists(node, files[name], job)}
     steps: list[Step] = []

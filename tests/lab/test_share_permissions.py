@@ -10,7 +10,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.job import Job
 from nasclustergui.core.node_library import bundle_script
-from nasclustergui.core.resources import resource_text
+from nasclustergui.core.resources import Script, resource_text
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.model.permissions import Operation
 from nasclustergui.subsystems.share.permissions.commands import ACL_MODULES
@@ -166,7 +166,9 @@ def create_combinations(lab: Lab, storage: str) -> list[tuple[str, str]]:
         for file in ("", "/file")
     }
     options = dict(line.split(" = ") for line in STORAGE[storage].splitlines()[1:]) or None
-    script = bundle_script("", {name: resource_text("share", "permissions", f"{name}.py") for name in MODULES})
+    script = bundle_script(
+        Script("", name="main"), {name: resource_text("share", "permissions", f"{name}.py") for name in MODULES}
+    )
     lab.exec(1, "python3", "-c", CREATE_FILES, text=json.dumps([script, options, to_json_data(acls)]), timeout=600)
     return combinations
 

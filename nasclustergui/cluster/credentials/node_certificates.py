@@ -20,7 +20,9 @@ from nasclustergui.subsystems.etcd.certificates.read import parse_optional_certi
 
 def read_node_certificates(node: Node, old_ca: bytes, job: Job) -> NodeCertificates:
     inventory = read_files_of_node(node, job)
-    script = load_script("credentials", "read_other_uses.sh").replace("PRINT_CERTIFICATES", PRINT_CERTIFICATES_SCRIPT)
+    script = load_script("credentials", "read_other_uses.sh").with_constants(
+        PRINT_CERTIFICATES=PRINT_CERTIFICATES_SCRIPT
+    )
     tags = run_tagged_script(node, job, script, *(file.path for file in inventory.files))
     found = {}
     for line in tags.get("certificates", ()):

@@ -33,7 +33,7 @@ def survey_nodes(session: Session, job: Job, tasks: Sequence[PowerTask] = ()) ->
 
 
 def _survey(node: Node, tasks: Sequence[PowerTask], job: Job) -> NodePower:
-    script = MISSING_MOUNTS_SCRIPT + load_compact_script("power", "survey.sh")
+    script = load_compact_script("power", "survey.sh").with_prelude(MISSING_MOUNTS_SCRIPT)
     command = shell(script, MAC_ADDRESSES_FILE, ALERTMANAGER_CONFIG_FILE)
     tags = require_tagged_lines(node.name, node.run(replace(command, include_in_recording=False), job))
     system_states = tags.get("system", [""])

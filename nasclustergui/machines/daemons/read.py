@@ -22,7 +22,11 @@ _HIDDEN = "@hidden"
 _KTHREADD = 2  # the parent of all kernel threads
 
 MISSING_MOUNTS_SCRIPT = load_compact_script("machine", "missing_mounts.sh")
-_SCRIPT = load_script("machine", "daemons.sh").replace("OWN_INTERFACES", NODE_INTERFACES_SCRIPT)
+_SCRIPT = (
+    load_script("machine", "daemons.sh")
+    .with_constants(OWN_INTERFACES=NODE_INTERFACES_SCRIPT)
+    .with_prelude(MISSING_MOUNTS_SCRIPT)
+)
 _PROCESS_LINE = re.compile(r"/proc/(\d+)/(status|cgroup):([^:]*):\s*(.*)")
 _REBUILD_LINE = re.compile(r"@rebuilt-from ([\w.-]+)")
 _NODE_LIST_LINE = re.compile(r"@node-list ([0-9]{1,9})")
@@ -62,7 +66,7 @@ def scan_command(services: Sequence[ClusterService] = KNOWN_SERVICES) -> Command
     names += [alias for alias, name in PROCESS_ALIASES.items() if name in names]
     pattern = "|".join(name.replace(".", "[.]").replace("*", ".*") for name in names)
     return replace(
-        shell(MISSING_MOUNTS_SCRIPT + _SCRIPT, pattern, timeout=TIMEOUT),
+        shell(_SCRIPT, pattern, timeout=TIMEOUT),
         needs_root=False,
         include_in_recording=False,
         read_only=True,

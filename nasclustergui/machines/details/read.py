@@ -6,14 +6,12 @@ from dataclasses import replace
 from functools import partial
 
 from nasclustergui.core.clock import collect_response_timestamps, wall_time
-from nasclustergui.core.command import Result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.machines.details import parse, scripts
 from nasclustergui.machines.details.model import MachineDetails
 from nasclustergui.machines.joining.read import measure_clock
-from nasclustergui.machines.scripts import run_revised_script
 from nasclustergui.remote.node import Node, Nodes
 
 UPDATES_MAX_AGE = 900.0  # seconds; apt uses seconds of CPU time, and its lists only change once a day
@@ -39,7 +37,7 @@ class MachineInspector:
 
     def read_facts(self, name: str, job: Job) -> None:
         """Read hardware, disks, network, software and clock. Raises NasError, in which case older values are kept."""
-        self._read_and_store(name, "facts", lambda node: parse.parse_facts(name, _query_facts(node, job)))
+        self._read_and_store(name, "facts", lambda node: parse.parse_facts(name, node.run(scripts.FACTS, job)))
         self.read_clock(name, job)
 
     def read_clock(self, name: str, job: Job) -> None:
@@ -47,7 +45,7 @@ class MachineInspector:
 
     def read_smart(self, name: str, job: Job) -> None:
         """Read the SMART data of all disks, without waking disks in standby."""
-        self._read_and_store(name, "smart", lambda node: parse.parse_smart_report(name, _query_smart(node, job)))
+        self._read_and_store(name, "smart", lambda node: parse.parse_smart_report(name, node.run(scripts.SMART, job)))
 
     def read_updates(self, name: str, job: Job, force: bool = False) -> None:
         """Read the available updates, unless a recent result is cached and `force` is not set."""
@@ -55,7 +53,9 @@ class MachineInspector:
         has_failed = cached is not None and cached.updates is not None and cached.updates.updates is None
         max_age = FAILED_UPDATES_MAX_AGE if has_failed else UPDATES_MAX_AGE
         if force or not cached or not cached.updates_at or wall_time() - cached.updates_at >= max_age:
-            self._read_and_store(name, "updates", lambda node: parse.parse_updates(name, _query_updates(node, job)))
+            self._read_and_store(
+                name, "updates", lambda node: parse.parse_updates(name, node.run(scripts.UPDATES, job))
+            )
 
     def read_all(self, names: Iterable[str], job: Job) -> None:
         """Read the facts and SMART data of these nodes in parallel, skipping nodes that fail. Raises Cancelled."""
@@ -81,18 +81,6 @@ class MachineInspector:
         with self._lock:
             cached = self._details.get(name, MachineDetails())
             self._details[name] = replace(cached, **parts)  # type: ignore[arg-type]  # the keys are field names
-
-
-def _query_facts(node: Node, job: Job) -> Result:
-    return run_revised_script(node, scripts.FACTS, job, earlier_digests=scripts.EARLIER_FACTS_DIGESTS)
-
-
-def _query_smart(node: Node, job: Job) -> Result:
-    return run_revised_script(node, scripts.SMART, job, earlier_digests=scripts.EARLIER_SMART_DIGESTS)
-
-
-def _query_updates(node: Node, job: Job) -> Result:
-    return run_revised_script(node, scripts.UPDATES, job, earlier_digests=scripts.EARLIER_UPDATES_DIGESTS)
 
 
 def _error_fields(part: str, message: str, hint: str) -> dict[str, str]:

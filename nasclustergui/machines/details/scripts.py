@@ -10,16 +10,15 @@ from nasclustergui.machines.scripts import shell
 
 _PREAMBLE = load_script("machine", "sections.sh")
 
-FACTS_SCRIPT = _PREAMBLE + load_script("machine", "facts.sh")
+FACTS_SCRIPT = load_script("machine", "facts.sh").with_prelude(_PREAMBLE)
 
-SMART_SCRIPT = _PREAMBLE + load_script("machine", "smart.sh")
+SMART_SCRIPT = load_script("machine", "smart.sh").with_prelude(_PREAMBLE)
 
-UPDATES_SCRIPT = _PREAMBLE + load_compact_script("packages", "upgrade_action.sh") + load_script("machine", "updates.sh")
+UPDATES_SCRIPT = load_script("machine", "updates.sh").with_prelude(
+    _PREAMBLE, load_compact_script("packages", "upgrade_action.sh")
+)
 
 # These need root to read serial numbers, SMART data and the executables of other users' processes.
 FACTS = shell(FACTS_SCRIPT, timeout=45.0)  # seconds; each section has its own shorter timeout
 SMART = shell(SMART_SCRIPT, timeout=240.0)  # an unresponsive disk takes 13 s
 UPDATES = shell(UPDATES_SCRIPT, timeout=75.0)
-EARLIER_FACTS_DIGESTS = ("3ffdbcbe3bca3cbc",)
-EARLIER_SMART_DIGESTS = ("7725cbd652a9e95e",)
-EARLIER_UPDATES_DIGESTS = ("4985b74787682af5", "b25f1b135acbab42")

@@ -10,7 +10,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
-from nasclustergui.core.resources import load_compact_script
+from nasclustergui.core.resources import Script, load_compact_script
 from nasclustergui.machines.programs.catalog import NODE_PROGRAMS
 from nasclustergui.machines.programs.model import (
     FIRST_VERSION,
@@ -19,10 +19,9 @@ from nasclustergui.machines.programs.model import (
     ProgramInventory,
     ProgramStatus,
 )
-from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell
+from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node, Nodes
 
-_EARLIER_SCRIPTS = ("ae380ae2c3f05fe5",)
 _CHECKSUM_OF_NOTHING = sha256().hexdigest()
 
 
@@ -39,7 +38,7 @@ def read_inventory(
 
 def read_programs(node: Node, job: Job, programs: Sequence[NodeProgram] = NODE_PROGRAMS) -> list[InstalledProgram]:
     """Return those of the programs that are installed. Raises NasError."""
-    result = run_revised_script(node, read_command(programs), job, earlier_digests=_EARLIER_SCRIPTS)
+    result = node.run(read_command(programs), job)
     tags = require_tagged_lines(node.name, result)
     return list(parse_programs(node.name, tags, programs))
 
@@ -62,13 +61,17 @@ def read_command(programs: Iterable[NodeProgram]) -> Command:
             " ".join(program.tasks),
             " ".join(_compared_files(program)),
         )
-    command = shell(with_print_programs('print_programs "$@"\necho @end'), *arguments)
+    command = shell(with_print_programs(Script('print_programs "$@"\necho @end', name="machine/programs")), *arguments)
     return replace(command, include_in_recording=False, read_only=True, identifying_words=5)
 
 
-def with_print_programs(script: str) -> str:
-    """Prepend the shell function `print_programs` (resources/machine/programs.sh) to a script."""
-    return load_compact_script("machine", "program_version.sh", "programs.sh") + script
+def with_print_programs(script: Script) -> Script:
+    return script.with_prelude(print_programs_function())
+
+
+def print_programs_function() -> str:
+    """Return the definition of the shell function `print_programs`."""
+    return load_compact_script("machine", "program_version.sh", "programs.sh")
 
 
 def status_arguments(program: NodeProgram, *, compare_files: bool = True) -> tuple[str, ...]:

@@ -12,7 +12,7 @@ from shlex import quote
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed
 from nasclustergui.core.i18n import _
-from nasclustergui.core.resources import load_compact_script, load_script, resource_text
+from nasclustergui.core.resources import Script, load_compact_script, load_script, resource_text
 from nasclustergui.core.stored import stored_as
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
@@ -185,7 +185,7 @@ def read(previous_stamp: str = "", *, baseline: str = "", refresh_vrrp: bool = F
     With the previous `baseline`, a node on which nothing has changed sends only its statistics and addresses.
     `refresh_vrrp` makes keepalived report its state now; otherwise it does so once a minute.
     """
-    script = perl_source("quick_poll.pl") + _socket_script("keepalived.pl", "read.pl")
+    script = Script(perl_source("quick_poll.pl") + _socket_script("keepalived.pl", "read.pl"), name="balancer/poll")
     argv = ("perl", "-e", script, previous_stamp, *(["fresh"] if refresh_vrrp else ["", baseline]))
     return Command(argv, timeout=10.0 if refresh_vrrp else 6.0, include_in_recording=False, read_only=True)
 

@@ -8,7 +8,7 @@ from nasclustergui.core.command import DEFAULT_TIMEOUT, Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import CephProfile
-from nasclustergui.core.resources import load_compact_script, resource_text
+from nasclustergui.core.resources import Script, load_compact_script, resource_text
 
 STEP_TIMEOUT = 120.0
 JSON_FORMAT = ("--format", "json")
@@ -20,9 +20,10 @@ _SHARED_IMPORT = re.compile(r"^from (rados_client|s3_client) import (?:\([^)]*\)
 
 
 @cache
-def script_text(script: str) -> str:
+def script_text(script: str) -> Script:
     """Return a Python script with the shared modules in place of their imports, since nodes have no copy of them."""
-    return _SHARED_IMPORT.sub(lambda match: resource_text("ceph", f"{match[1]}.py"), resource_text("ceph", script))
+    source = resource_text("ceph", script)
+    return Script(_SHARED_IMPORT.sub(lambda match: resource_text("ceph", f"{match[1]}.py"), source), source.name)
 
 
 def ceph(profile: CephProfile, *arguments: str, timeout: float | None = DEFAULT_TIMEOUT) -> Command:

@@ -22,7 +22,7 @@ HOST_TIMEOUT = 10.0  # Seconds
 
 def read_host(node: Node, fsid: str, job: Job) -> CephHost:
     """Read one node. Images of another cluster than `fsid` are left out, unless that is empty."""
-    script = load_compact_script("ceph", "host.sh").replace("OWN_INTERFACES", NODE_INTERFACES_SCRIPT)
+    script = load_compact_script("ceph", "host.sh").with_constants(OWN_INTERFACES=NODE_INTERFACES_SCRIPT)
     command = replace(shell(safeguards_script() + script, timeout=HOST_TIMEOUT), include_in_recording=False)
     return parse_host(node.name, node.run(command.as_side_effect_free(), job), fsid)
 

@@ -29,7 +29,7 @@ def power_tasks(profile: Profile) -> Iterator[PowerTask]:
         PowerStage.MOUNTS,
         "CephFS/RBD",
         units=("rbdmap.service",),
-        script=load_compact_script("power", "mounts.sh") + load_compact_script("ceph", "power_mounts.sh"),
+        script=load_compact_script("ceph", "power_mounts.sh").with_prelude(load_compact_script("power", "mounts.sh")),
         stop_title=_("Unmount CephFS and the RBD images"),
         start_title=_("Mount CephFS and the RBD images"),
     )

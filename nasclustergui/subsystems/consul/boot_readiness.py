@@ -57,7 +57,7 @@ def _file_faults(
     arguments = config_paths(start.argv)
     if arguments and "config-format" in flags:
         arguments.insert(0, f"-config-format={flags['config-format']}")
-    script = resource_text("reboot", "erased.sh") + resource_text("consul", "next_start.sh")
+    script = resource_text("consul", "next_start.sh").with_prelude(resource_text("reboot", "erased.sh"))
     tls_files = all_tls_files(settings)
     tls_paths = "\n".join(dict.fromkeys(path for files in tls_files for path in files if path))
     agent = (str(pid), settings.get("data_dir", ""), tls_paths, program)

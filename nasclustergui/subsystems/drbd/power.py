@@ -13,7 +13,7 @@ from nasclustergui.subsystems.drbd.model import DrbdState, Resource
 
 def power_tasks(profile: Profile) -> Iterator[PowerTask]:
     """All nodes become secondary while they are still connected, so that no copy is newer than another."""
-    script = load_compact_script("power", "mounts.sh") + load_compact_script("drbd", "power.sh")
+    script = load_compact_script("drbd", "power.sh").with_prelude(load_compact_script("power", "mounts.sh"))
     yield PowerTask(
         "drbd-primaries",
         PowerStage.MOUNTS,

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.resources import load_compact_script
+from nasclustergui.core.resources import Script, load_compact_script
 from nasclustergui.subsystems.drbd.model import DrbdNode
 from nasclustergui.subsystems.drbd.parse import NodeSnapshot, parse_snapshot
 
@@ -28,7 +28,7 @@ _END = b"\n@end\n"
 
 def snapshot_command(timeout: float) -> Command:
     """Return the command that prints one snapshot. It is not recorded, because its output has the shared secrets."""
-    script = load_compact_script("drbd", "snapshot.pl") + "print_snapshot();"
+    script = Script(load_compact_script("drbd", "snapshot.pl") + "print_snapshot();", name="drbd/snapshot")
     return Command(("perl", "-e", script), timeout=timeout, include_in_recording=False, read_only=True)
 
 

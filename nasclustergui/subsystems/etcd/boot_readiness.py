@@ -208,7 +208,7 @@ def _file_faults(
     else:
         user = start.setting("User")  # If empty, the script tests the user of the running process.
     files = dict.fromkeys(options[name] for name in (*_TLS_FILES, "config-file") if options.get(name))
-    script = resource_text("reboot", "erased.sh") + resource_text("reboot", "etcd_files.sh")
+    script = resource_text("reboot", "etcd_files.sh").with_prelude(resource_text("reboot", "erased.sh"))
     command = shell(script, str(daemon.pid), user, program, data_dir, wal_dir, *files)
     result = node.run(replace(command, include_in_recording=False, read_only=True), job)
     tags = require_tagged_lines(node.name, result)

@@ -16,6 +16,7 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.profile_validation import is_host
+from nasclustergui.core.resources import Script
 from nasclustergui.machines.daemons.catalog import ETCD
 from nasclustergui.machines.daemons.coverage import (
     CoverageGap,
@@ -39,12 +40,15 @@ SERVICES = (ETCD,)
 DEFAULT_CLIENT_URL = "http://localhost:2379"
 MAX_CONFIG_BYTES = 1 << 20  # size limit for a configuration file, in bytes
 
-_READ_PROCESS_SCRIPT = r"""
+_READ_PROCESS_SCRIPT = Script(
+    r"""
 [ -r "/proc/$1/environ" ] || exit 1
 echo "@arguments $(base64 < "/proc/$1/cmdline" | tr -d '\n')"
 echo "@environment $(tr '\0' '\n' < "/proc/$1/environ" | grep '^ETCD_' | base64 | tr -d '\n')"
 echo @end
-"""
+""",
+    name="etcd/process",
+)
 # Configuration file section → prefix of the corresponding command-line flags.
 _TLS_SECTIONS = {"client-transport-security": "", "peer-transport-security": "peer-"}
 

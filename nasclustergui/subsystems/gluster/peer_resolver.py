@@ -28,7 +28,7 @@ IDENTIFY_INTERVAL = 60.0  # seconds between attempts to identify a peer or its h
 LOOKUP_TIMEOUT = 4.0  # seconds
 MAX_NAME_SOURCES = 3  # how many peers are queried for another peer's names
 
-OWN_NAMES_SCRIPT = load_script("gluster", "own_names.sh").replace("NODE_ADDRESSES_SCRIPT", NODE_ADDRESSES_SCRIPT)
+OWN_NAMES_SCRIPT = load_script("gluster", "own_names.sh").with_constants(NODE_ADDRESSES_SCRIPT=NODE_ADDRESSES_SCRIPT)
 
 
 @dataclass

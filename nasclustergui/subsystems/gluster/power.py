@@ -36,7 +36,9 @@ def power_tasks(profile: Profile) -> Iterator[PowerTask]:
         PowerStage.MOUNTS,
         "GlusterFS",
         units=("nascluster-mount@*.service",),
-        script=load_compact_script("power", "mounts.sh") + load_compact_script("gluster", "power_mounts.sh"),
+        script=load_compact_script("gluster", "power_mounts.sh").with_prelude(
+            load_compact_script("power", "mounts.sh")
+        ),
         stop_title=_("Unmount the GlusterFS volumes"),
         start_title=_("Mount the GlusterFS volumes"),
     )

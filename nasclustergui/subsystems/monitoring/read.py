@@ -5,6 +5,7 @@ from typing import NamedTuple
 from urllib.parse import unquote
 
 from nasclustergui.core.command import Command, Query, Result, check_result
+from nasclustergui.core.resources import Script
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
     ALERTMANAGER_CONFIG_FILE,
@@ -43,13 +44,18 @@ grep -s '^{CENTRAL_STANDBY_MARKER}' /etc/prometheus/nascluster-prometheus/config
 grep -Eho ':({_HEX_PORTS}) [0:]+ 0A' /proc/net/tcp /proc/net/tcp6
 du -sk {DEBIAN_DATA_DIR} {MANAGED_DATA_DIR}
 {SCRAPING_FACTS_SCRIPT}"""
-_ALERTING_FILES = """{
+_ALERTING_FILES = Script(
+    """{
 [ -s "$4" ] && [ "$(cat "$4")" = "$(stat -c '%i %Y' "$3")" ] && test_result=failed
 echo "$(stat -c %Y "$1" || echo 0) $test_result"
 ls "$2" | xargs
 cat "$1"
-} 2>/dev/null; true"""
-READ_COMPONENTS = Command(("sh", "-c", f"{{ {_SCRIPT}; }} 2>/dev/null"), timeout=10.0, needs_root=False)
+} 2>/dev/null; true""",
+    name="monitoring/alerting_files",
+)
+READ_COMPONENTS = Command(
+    ("sh", "-c", Script(f"{{ {_SCRIPT}; }} 2>/dev/null", name="monitoring/components")), timeout=10.0, needs_root=False
+)
 
 
 def components_query() -> Query[tuple[tuple[MonitoringComponent, ...], int]]:

@@ -11,8 +11,8 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.node_library import bundle_script
-from nasclustergui.core.resources import resource_text
-from nasclustergui.machines.scripts import run_revised_script, unexpected_output_error
+from nasclustergui.core.resources import Script, resource_text
+from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.share.model.ctdb import Ctdb
 from nasclustergui.subsystems.share.model.sessions import SmbSession
@@ -28,8 +28,6 @@ READ_TIMEOUT = 15.0
 _SCRIPT_ALLOWANCE = 8.0
 _STATUS_PARTS = ("status", "sessions")
 _DOCSTRING = re.compile(r'^ *""".*?"""\n', re.MULTILINE | re.DOTALL)
-_EARLIER_STATUS_DIGESTS = ("f23a91742798f704", "a2e0cf4061c6326f", "520eb7ef0d5cb500", "c0e1ee1a4b94342c")
-_EARLIER_CONFIG_DIGESTS = ("c08b1f8a3cd94dba", "5f174958b904cfcb", "fe27395532b3dc15", "6b15d4e8566039e7")
 
 
 @cache
@@ -39,7 +37,8 @@ def node_script(part: Part) -> str:
     if part not in _STATUS_PARTS:
         return bundle_script(resource_text("share", "snapshot.py"), modules)
     # It is sent with every poll, so it goes without its docstrings.
-    script = _DOCSTRING.sub("", resource_text("share", "samba_status.py"))
+    main_source = resource_text("share", "samba_status.py")
+    script = Script(_DOCSTRING.sub("", main_source), main_source.name)
     return bundle_script(script, {name: _DOCSTRING.sub("", source) for name, source in modules.items()})
 
 
@@ -55,8 +54,7 @@ def query_node[T](
     helpers = [resource_text("share", "folder_acls.py")] if with_acls else []
     argv = ("python3", "-ISc", node_script(part), part, str(timeout), *helpers)
     command = Command(argv, timeout=timeout + _SCRIPT_ALLOWANCE, include_in_recording=False, read_only=True)
-    earlier_digests = _EARLIER_STATUS_DIGESTS if part in _STATUS_PARTS else _EARLIER_CONFIG_DIGESTS
-    result = run_revised_script(node, command, job, earlier_digests=earlier_digests)
+    result = node.run(command, job)
     try:
         return parse(json.loads(result.stdout))
     except (ValueError, LookupError, TypeError, AttributeError) as error:

@@ -8,7 +8,7 @@ from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.share_volume import GLUSTER_ROOT
-from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell
+from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.availability import is_share_disabled
 from nasclustergui.subsystems.share.config.admission import nobody_admitted_reason, reached_connection_limit
@@ -19,8 +19,6 @@ from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.mounts import mount_unit
 from nasclustergui.subsystems.share.nfs.impact import nfs_boot_effects
 
-_EARLIER_SCRIPT_DIGESTS = ("2e4d40b1b95ff959",)
-
 
 def check_reboot(
     state: ShareState, manager: ShareManager, cluster: Cluster, nodes: frozenset[str], job: Job
@@ -29,9 +27,7 @@ def check_reboot(
     yield from _admission_effects(state, nodes)
     for node in state.nodes:
         if node.name in nodes and (node.ctdb_running or node.smbd_running):
-            result = run_revised_script(
-                manager.nodes[node.name], _check_command(state, node), job, earlier_digests=_EARLIER_SCRIPT_DIGESTS
-            )
+            result = manager.nodes[node.name].run(_check_command(state, node), job)
             yield from _boot_effects(node.name, require_tagged_lines(node.name, result))
 
 

@@ -15,6 +15,7 @@ from nasclustergui.core.errors import CommandTimeout, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.resources import Script
 from nasclustergui.recording.anonymize import word_replacer
 from nasclustergui.recording.file import RecordingFile
 from nasclustergui.recording.metadata import recording_metadata
@@ -68,8 +69,8 @@ class QueryRecorder(Recorder):
 
 
 def _with_office_names(command: Command) -> Command:
-    """Rename within the scripts and the input, of which the key has only digests."""
-    argv = tuple(_rename(word) if isinstance(word, str) and "\n" in word else word for word in command.argv)
+    """Rename within multi-line arguments and the input, of which the key has only digests."""
+    argv = tuple(_rename(word) if "\n" in word and not isinstance(word, Script) else word for word in command.argv)
     stdin = _rename(command.stdin.decode(errors="surrogateescape")).encode(errors="surrogateescape")
     return replace(command, argv=argv, stdin=stdin, include_in_recording=True)
 

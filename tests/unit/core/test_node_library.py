@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from nasclustergui.core.node_library import PACKAGE, bundle_script, imported_modules, library_files
-from nasclustergui.core.resources import bundled_path
+from nasclustergui.core.resources import Script, bundled_path
 
 
 def test_modules_follow_those_that_they_import() -> None:
@@ -41,11 +41,11 @@ def test_bundle_runs_as_the_main_module_with_nothing_installed(quoted: str, is_o
         "from __future__ import annotations\nimport sys\nfrom helper import TEXT\nfrom nascluster_node import names\n"
         "print(__name__, sys.argv[1], names.TRASH, TEXT)\n"
     )
-    script = bundle_script(main, {"helper": f"TEXT = {quoted}\n"})
+    script = bundle_script(Script(main, name="main"), {"helper": f"TEXT = {quoted}\n"})
     argv = [sys.executable, "-IS", *(["-"] if is_on_standard_input else ["-c", script]), "word"]
     result = subprocess.run(argv, input=script, capture_output=True, encoding="utf-8", check=True)
     assert result.stdout == "__main__ word .trashcan a\\b\n"
 
 
 def test_script_that_imports_nothing_is_sent_unchanged() -> None:
-    assert bundle_script("print(1)\n") == "print(1)\n"
+    assert bundle_script(Script("print(1)\n", name="main")) == "print(1)\n"

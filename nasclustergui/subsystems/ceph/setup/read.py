@@ -25,7 +25,7 @@ def read_setup_facts(nodes: Nodes, addresses: Mapping[str, str], job: Job) -> Ce
 
 
 def _read_node(node: Node, address: str, job: Job) -> CephSetupNode:
-    script = safeguards_script() + OTHER_PORTS_SCRIPT + load_script("ceph", "survey.sh")
+    script = load_script("ceph", "survey.sh").with_prelude(safeguards_script(), OTHER_PORTS_SCRIPT)
     command = shell(script, CONFIGURATION_FILE, timeout=60.0)
     tags = require_tagged_lines(node.name, node.run(replace(command, include_in_recording=False), job))
     return CephSetupNode(

@@ -7,15 +7,13 @@ from nasclustergui.core.command import check_result
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.resources import load_compact_script
-from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell, unexpected_output_error
+from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.subsystems.drbd.disks.model import BackingDisk, InspectedResource
 from nasclustergui.subsystems.drbd.model import DrbdState, Volume
 
 if TYPE_CHECKING:
     from nasclustergui.remote.node import Node
     from nasclustergui.remote.ssh.nodes import SshNodes
-
-_EARLIER_SCRIPT_DIGESTS = ("51a99aa6f7a2f485",)
 
 
 def inspect_resource(nodes: SshNodes, state: DrbdState, name: str, job: Job) -> InspectedResource:
@@ -31,7 +29,7 @@ def inspect_resource(nodes: SshNodes, state: DrbdState, name: str, job: Job) -> 
 
 def _inspect_volume(node: Node, volume: Volume, job: Job) -> BackingDisk:
     command = shell(load_compact_script("drbd", "inspect_volume.sh"), volume.device, volume.backing_disk, timeout=75.0)
-    result = run_revised_script(node, command, job, earlier_digests=_EARLIER_SCRIPT_DIGESTS)
+    result = node.run(command, job)
     check_result(node.name, command, result)
     tags = require_tagged_lines(node.name, result)
     try:

@@ -16,7 +16,7 @@ from nasclustergui.local.files import read_file
 from nasclustergui.local.paths import local_certificate_dir
 from nasclustergui.machines.heartbeat.commands import read_heartbeat
 from nasclustergui.machines.heartbeat.model import TlsPaths
-from nasclustergui.machines.scripts import run_revised_script, shell
+from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.node import Node, Nodes, run_checked
 from nasclustergui.subsystems.etcd.bootstrap.model import (
     DROP_IN_PATH,
@@ -51,7 +51,7 @@ def read_bootstrap_facts(nodes: Nodes, profile: Profile, specs: Sequence[EtcdNod
 
 
 def _read_node(node: Node, spec: EtcdNodeSpec, job: Job) -> EtcdNodeFacts:
-    result = run_revised_script(node, probe.inspect_command(), job, earlier_digests=probe.EARLIER_INSPECT_DIGESTS)
+    result = node.run(probe.inspect_command(), job)
     installation = probe.parse_installation(spec.name, result, wall_time())
     facts = EtcdNodeFacts(spec, installation, read_heartbeat(node, job))
     paths = facts.certificate_files

@@ -28,7 +28,7 @@ from nasclustergui.subsystems.etcd.certificates.model import (
 )
 from nasclustergui.subsystems.etcd.node_roles.settings import ENVIRONMENT_FILE
 
-_SCRIPT = load_script("etcd", "read_certificates.sh").replace("PRINT_CERTIFICATES", PRINT_CERTIFICATES_SCRIPT)
+_SCRIPT = load_script("etcd", "read_certificates.sh").with_constants(PRINT_CERTIFICATES=PRINT_CERTIFICATES_SCRIPT)
 _COMMAND = replace(
     shell(_SCRIPT, ENVIRONMENT_FILE, SETTINGS_PATH, timeout=8.0), include_in_recording=False, read_only=True
 )

@@ -25,8 +25,7 @@ _SECTION_PATTERN = re.compile(rf"^{_SEPARATOR}(\w+)\n", re.MULTILINE)
 LISTEN_SECONDS = 6
 ETCD_USER = "etcd"  # created by the Debian package
 
-EARLIER_INSPECT_DIGESTS = ("cce58ff53ec2c847",)
-_INSPECT_SCRIPT = load_script("etcd", "inspect.sh").replace("WITHOUT_CTDB_ADDRESSES", EXCLUDE_CTDB_IPS_SCRIPT)
+_INSPECT_SCRIPT = load_script("etcd", "inspect.sh").with_constants(WITHOUT_CTDB_ADDRESSES=EXCLUDE_CTDB_IPS_SCRIPT)
 
 _READ_FILES_SCRIPT = load_script("etcd", "read_files.sh")
 

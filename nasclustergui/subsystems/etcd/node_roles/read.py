@@ -18,7 +18,6 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.machines.heartbeat.commands import read_heartbeats
 from nasclustergui.machines.heartbeat.model import HeartbeatStatus
-from nasclustergui.machines.scripts import run_revised_script
 from nasclustergui.remote.etcd.endpoint import Endpoint, parse_endpoint
 from nasclustergui.subsystems.etcd.members.quorum import QuorumAssessment, assess_promote, initial_cluster
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, root_only_info_text, root_required_error
@@ -72,9 +71,7 @@ def read_promotion_candidate(
 def read_installation(store: EtcdHandle, node: str, job: Job) -> EtcdInstallation:
     """Inspect the etcd installation on a node. Raises NasError."""
     started_at = wall_time()  # the script reads the node's clock first and may then run for seconds
-    result = run_revised_script(
-        store.nodes[node], probe.inspect_command(), job, earlier_digests=probe.EARLIER_INSPECT_DIGESTS
-    )
+    result = store.nodes[node].run(probe.inspect_command(), job)
     return probe.parse_installation(node, result, started_at)
 
 

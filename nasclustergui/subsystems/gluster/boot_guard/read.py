@@ -11,13 +11,12 @@ from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.programs.catalog import BOOT_GUARD
 from nasclustergui.machines.programs.model import ProgramStatus, needs_installation
 from nasclustergui.machines.programs.read import parse_status, status_arguments, with_print_programs
-from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell, unexpected_output_error
+from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore, StoredSnapshotBrick
 from nasclustergui.subsystems.gluster.boot_guard.program import LATE_DISKS_UNIT
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 FIRST_RELEASE_THAT_REQUIRES_MOUNTS = 11
-_EARLIER_SCRIPTS = ("051fa957ba53cff4",)
 
 
 def read_snapshot_stores(pool: Pool, nodes: Iterable[str], job: Job) -> dict[str, SnapshotStore]:
@@ -39,7 +38,7 @@ def _read_store(pool: Pool, node: str, job: Job) -> SnapshotStore:
     command = shell(script, LATE_DISKS_UNIT, *status_arguments(BOOT_GUARD), stdin=program, timeout=60.0)
     command = replace(command, include_in_recording=False, read_only=True, identifying_words=5)
     try:
-        result = run_revised_script(pool.nodes[node], command, job, earlier_digests=_EARLIER_SCRIPTS)
+        result = pool.nodes[node].run(command, job)
     except NotRecorded:  # A recording has the findings in its states, if at all.
         return SnapshotStore(node)
     tags = require_tagged_lines(node, result)

@@ -12,7 +12,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.fstab import unescape_mount_path
-from nasclustergui.machines.scripts import run_revised_script, shell
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
     SYSTEM_MOUNTS,
     BrickStorageState,
@@ -22,7 +22,6 @@ from nasclustergui.subsystems.gluster.disk_replacement.model import (
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 INSPECT_SCRIPT = load_script("gluster", "disk_inspect.sh", final_newline=False)
-_EARLIER_SCRIPT_DIGESTS = ("422e3ee205757731",)
 MAX_KERNEL_MESSAGES = 3  # kernel messages kept per brick
 
 
@@ -51,7 +50,7 @@ def inspect_path(pool: Pool, node: str, path: str, job: Job) -> BrickStorageStat
 
 def _inspect_on_node(pool: Pool, node: str, paths: Sequence[str], job: Job) -> tuple[BrickStorageState, ...]:
     command = shell(INSPECT_SCRIPT, *paths, timeout=20.0).as_side_effect_free()
-    result = run_revised_script(pool.nodes[node], command, job, earlier_digests=_EARLIER_SCRIPT_DIGESTS)
+    result = pool.nodes[node].run(command, job)
     return parse_storage(node, paths, result)
 
 

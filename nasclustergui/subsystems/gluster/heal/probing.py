@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.pool import checked_script_output
 SAMPLE_SIZE = 40  # entries per brick whose AFR attributes are read
 MAX_ERROR_AGE = 900.0  # seconds; older daemon errors are ignored
 
-PROBE_SCRIPT = load_script("gluster", "heal_probe.sh").replace("SAMPLE_SIZE", str(SAMPLE_SIZE))
+PROBE_SCRIPT = load_script("gluster", "heal_probe.sh").with_constants(SAMPLE_SIZE=SAMPLE_SIZE)
 
 ProbeLines = Mapping[str, Sequence[Sequence[str]]]  # keyword → the remaining fields of each of its lines
 IPV4_MAPPED = re.compile(r"^\[?::ffff:([\d.]+)\]?$")

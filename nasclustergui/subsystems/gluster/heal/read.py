@@ -11,6 +11,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.resources import Script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.commands.heal import HEALING_MARK, SPLIT_BRAIN_MARK, parse_heal_info
@@ -45,9 +46,12 @@ CRAWL_HEADER = re.compile(r"(?=^Crawl statistics for brick no|^Starting time of 
 
 # `find` prints each name again, NUL-terminated, so that parsing doesn't depend on the order or the characters of the
 # names.
-KIND_SCRIPT = """cd -- "$1" || exit 1
+KIND_SCRIPT = Script(
+    """cd -- "$1" || exit 1
 xargs -0 -r -n 500 sh -c 'find "$@" -maxdepth 0 -printf "%y %s %p\\\\0" 2>/dev/null; :' sh
-exit 0"""
+exit 0""",
+    name="gluster/file_types",
+)
 MAX_KIND_LOOKUPS = 5000  # entries per brick whose file type is looked up
 GFID_NAME = re.compile(r"<gfid:(?P<gfid>[0-9a-f-]{36})>(?P<subpath>/.*)?", re.DOTALL)
 STATES_BY_SEVERITY = (EntryState.SPLIT_BRAIN, EntryState.HEALING, EntryState.PENDING, EntryState.UNKNOWN)

@@ -14,7 +14,7 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.node_library import bundled_script
-from nasclustergui.machines.scripts import run_revised_script, unexpected_output_error
+from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Brick, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
@@ -22,7 +22,6 @@ from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_acce
 
 Handles = Mapping[str, Mapping[str, int]]  # The number of open descriptors, by brick name and GFID
 _SAME_START_SECONDS = 5.0
-_EARLIER_SCRIPT_DIGESTS = ("394514204f17e22b",)
 
 
 class FileLock(NamedTuple):
@@ -149,7 +148,7 @@ def _read_suspects(
 def _query(pool: Pool, node: str, arguments: Sequence[str], job: Job) -> Any:
     argv = ("python3", "-ISc", bundled_script("gluster", "open_files.py"), *arguments)
     command = Command(argv, timeout=45.0, include_in_recording=False, read_only=True)
-    result = run_revised_script(pool.nodes[node], command, job, earlier_digests=_EARLIER_SCRIPT_DIGESTS)
+    result = pool.nodes[node].run(command, job)
     try:
         return json.loads(result.stdout)
     except ValueError as error:

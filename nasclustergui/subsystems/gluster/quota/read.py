@@ -12,9 +12,9 @@ from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
 from nasclustergui.core.internal_names import is_internal_name
 from nasclustergui.core.job import Job
-from nasclustergui.core.resources import load_script
+from nasclustergui.core.resources import Script, load_script
 from nasclustergui.core.units import parse_size
-from nasclustergui.machines.scripts import run_revised_script, shell
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands import gluster
 from nasclustergui.subsystems.gluster.commands.document import Element
 from nasclustergui.subsystems.gluster.commands.response import (
@@ -58,10 +58,12 @@ _LIST_PROCESSES = Command(("ps", "-ww", "-C", "glusterfs", "-o", "args="), timeo
 LISTENING_SOCKET_PATTERN = " 00010000 .*/quotad[.]socket$"
 COUNT_LISTENING_SOCKETS = Command(("grep", "-c", LISTENING_SOCKET_PATTERN, "/proc/net/unix"), timeout=5.0)
 # Arguments: the brick, a directory in it, the maximum number of names. A final "/" marks the output as complete.
-LIST_SCRIPT = """find -P "$1$2" -mindepth 1 -maxdepth 1 -type d -printf '%f\\0' |
+LIST_SCRIPT = Script(
+    """find -P "$1$2" -mindepth 1 -maxdepth 1 -type d -printf '%f\\0' |
 head -z -n "$3"
-printf '/\\0'"""
-_EARLIER_LIST_DIGESTS = ("ee55a710df76a4e6",)
+printf '/\\0'""",
+    name="gluster/subdirectories",
+)
 
 
 class NoSuchDirectory(CommandFailed):
@@ -316,20 +318,18 @@ def read_directories(pool: Pool, volume: Volume, path: str, job: Job) -> tuple[s
     def command_for(brick: Brick) -> Command:
         return shell(LIST_SCRIPT, brick.path, path, str(MAX_DIRECTORY_NAMES), timeout=5.0)
 
-    results = _run_on_bricks(pool, volume, command_for, job, earlier_digests=_EARLIER_LIST_DIGESTS)
+    results = _run_on_bricks(pool, volume, command_for, job)
     names = next((names for names in map(parse_directories, results) if names is not None), ())
     return tuple(name for name in names if path.strip("/") or not is_internal_name(name))
 
 
-def _run_on_bricks(
-    pool: Pool, volume: Volume, command: Callable[[Brick], Command], job: Job, *, earlier_digests: tuple[str, ...] = ()
-) -> Iterator[Result]:
+def _run_on_bricks(pool: Pool, volume: Volume, command: Callable[[Brick], Command], job: Job) -> Iterator[Result]:
     """Run a command for each brick in turn and yield the results, skipping nodes that are unreachable."""
     for brick in volume.bricks:
         if brick.node in set(pool.nodes) and brick.online is not False:
             try:
                 query = command(brick).as_side_effect_free()
-                result = run_revised_script(pool.nodes[brick.node], query, job, earlier_digests=earlier_digests)
+                result = pool.nodes[brick.node].run(query, job)
             except NodeError:
                 continue
             yield result

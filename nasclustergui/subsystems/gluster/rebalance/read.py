@@ -15,7 +15,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
-from nasclustergui.machines.scripts import run_revised_script, shell
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands as gluster
 from nasclustergui.subsystems.gluster.commands.response import (
     GlusterResponse,
@@ -37,11 +37,12 @@ from nasclustergui.subsystems.gluster.rebalance.model import (
 )
 
 FIND_PROCESS_FUNCTION = load_script("gluster", "rebalance_process.sh")
-NODE_STATE_SCRIPT = FIND_PROCESS_FUNCTION + load_script("gluster", "rebalance_state.sh", final_newline=False)
-TERMINATE_SCRIPT = FIND_PROCESS_FUNCTION + load_script("gluster", "rebalance_terminate.sh")
+NODE_STATE_SCRIPT = load_script("gluster", "rebalance_state.sh", final_newline=False).with_prelude(
+    FIND_PROCESS_FUNCTION
+)
+TERMINATE_SCRIPT = load_script("gluster", "rebalance_terminate.sh").with_prelude(FIND_PROCESS_FUNCTION)
 MAX_FILES_PER_NODE = 50
 NOT_MOVED_SCRIPT = load_script("gluster", "not_moved.sh")
-_EARLIER_NOT_MOVED_SCRIPTS = ("038d475c8cd5ddc4",)
 MAX_LINES_PER_FILE = 4  # maximum number of log lines about one file
 
 FIX_LAYOUT = "4"  # glusterd's GF_DEFRAG_CMD_START_LAYOUT_FIX
@@ -218,7 +219,7 @@ def read_not_moved(pool: Pool, volume: Volume, job: Job, nodes: Collection[str] 
 
     def read_node(node: str) -> tuple[NotMovedFile, ...]:
         query = command.as_side_effect_free()
-        result = run_revised_script(pool.nodes[node], query, job, earlier_digests=_EARLIER_NOT_MOVED_SCRIPTS)
+        result = pool.nodes[node].run(query, job)
         return parse_not_moved(GlusterResponse(command, result, node))
 
     by_node, unreachable = query_in_parallel(volume_nodes(volume) if nodes is None else sorted(nodes), read_node)

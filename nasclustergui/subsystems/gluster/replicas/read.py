@@ -14,7 +14,7 @@ from nasclustergui.core.errors import NotRecorded
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script
-from nasclustergui.machines.scripts import as_recorded, shell
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Brick, Volume
 from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel
@@ -30,9 +30,6 @@ from nasclustergui.subsystems.gluster.replicas.model import (
 
 _REPORT_DIRECTORY = "/var/lib/nascluster/verify"
 _DAY_SECONDS = 86_400
-# The earlier scripts in recordings. The first had no arguments.
-_FIRST_SCRIPT_DIGEST = "45af2075b9bb1c40"
-_SECOND_SCRIPT_DIGEST = "575bd797577f2c77"
 
 # The volume's UUID and each brick that the record is about, as PEER-UUID:PATH.
 # For a heal index, it is the name of its brick's records.
@@ -51,10 +48,9 @@ def read_verifications(pool: Pool, volumes: Sequence[Volume], job: Job) -> dict[
         arguments = (word for brick in bricks for word in (brick.path, _record_name(brick)))
         script = load_compact_script("verify", "read_reports.sh")
         command = replace(shell(script, *arguments), include_in_recording=False)
-        for version in (command, as_recorded(command, _SECOND_SCRIPT_DIGEST)):
-            with suppress(NotRecorded):
-                return pool.query_node(node, version, parse_reports, job)
-        return pool.query_node(node, as_recorded(shell(script), _FIRST_SCRIPT_DIGEST), parse_reports, job)
+        with suppress(NotRecorded):
+            return pool.query_node(node, command, parse_reports, job)
+        return pool.query_node(node, shell(script), parse_reports, job)  # Release 1.1.0 recorded it without arguments.
 
     reports, errors = query_in_parallel(sorted(nodes), read_node)
     return {volume.uuid: combine_reports(volume, reports, errors, now=wall_time()) for volume in volumes}

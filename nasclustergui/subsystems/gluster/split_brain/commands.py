@@ -27,18 +27,20 @@ _REQUIRE_BRICK = """brick=$1; shift
 [ -d "$brick/.glusterfs" ] || { echo "there is no brick at $brick" >&2; exit 2; }
 command -v getfattr >/dev/null || { echo "getfattr is not installed (package attr)" >&2; exit 2; }
 """
-_PREAMBLE = _REQUIRE_BRICK + GFID_PATH_SHELL_FUNCTIONS + load_script("gluster", "split_brain_find_item.sh")
+_PREAMBLE = load_script("gluster", "split_brain_find_item.sh").with_prelude(_REQUIRE_BRICK, GFID_PATH_SHELL_FUNCTIONS)
 
-INSPECT_SCRIPT = _PREAMBLE + load_script("gluster", "split_brain_inspect.sh", final_newline=False)
+INSPECT_SCRIPT = load_script("gluster", "split_brain_inspect.sh", final_newline=False).with_prelude(_PREAMBLE)
 
-NAMES_SCRIPT = _PREAMBLE + load_script("gluster", "split_brain_names.sh", final_newline=False).replace(
-    "NAME_LIMIT", str(MAX_NAMES_PER_DIRECTORY + 1)
+NAMES_SCRIPT = (
+    load_script("gluster", "split_brain_names.sh", final_newline=False)
+    .with_constants(NAME_LIMIT=MAX_NAMES_PER_DIRECTORY + 1)
+    .with_prelude(_PREAMBLE)
 )
 
 BRICK_IDS_SCRIPT = load_script("gluster", "brick_ids.sh", final_newline=False)
 
-INDEX_SCRIPT = load_script("gluster", "split_brain_index.sh", final_newline=False).replace(
-    "INDEX_LIMIT", str(INDEX_LIMIT)
+INDEX_SCRIPT = load_script("gluster", "split_brain_index.sh", final_newline=False).with_constants(
+    INDEX_LIMIT=INDEX_LIMIT
 )
 
 

@@ -24,7 +24,7 @@ AUTO_CHECKSUM_MAX_BYTES = 64 << 20  # files up to this size are checksummed auto
 PREVIEW_BYTES = 256 << 10  # number of bytes that are compared and shown
 MAX_DIFF_LINES = 400
 
-_FIND_FILE = load_script("gluster", "split_brain_find_file.sh").replace("GFID_FUNCTIONS", GFID_PATH_SHELL_FUNCTIONS)
+_FIND_FILE = load_script("gluster", "split_brain_find_file.sh").with_constants(GFID_FUNCTIONS=GFID_PATH_SHELL_FUNCTIONS)
 CHECKSUM_SCRIPT = _FIND_FILE + 'exec nice sha256sum < "$target"'
 HEAD_SCRIPT = _FIND_FILE + f'exec head -c {PREVIEW_BYTES} -- "$target"'
 

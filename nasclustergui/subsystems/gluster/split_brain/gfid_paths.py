@@ -17,10 +17,10 @@ SEARCH_SECONDS = 20  # total time per command for searching files whose path isn
 COMMAND_TIMEOUT = 60.0
 BATCH_SIZE = 500  # GFIDs per command
 
-GFID_PATH_SHELL_FUNCTIONS = load_script("gluster", "gfid_functions.sh").replace("SEARCH_SECONDS", str(SEARCH_SECONDS))
+GFID_PATH_SHELL_FUNCTIONS = load_script("gluster", "gfid_functions.sh").with_constants(SEARCH_SECONDS=SEARCH_SECONDS)
 
-RESOLVE_SCRIPT = load_script("gluster", "gfid_paths.sh", final_newline=False).replace(
-    "GFID_FUNCTIONS", GFID_PATH_SHELL_FUNCTIONS
+RESOLVE_SCRIPT = load_script("gluster", "gfid_paths.sh", final_newline=False).with_constants(
+    GFID_FUNCTIONS=GFID_PATH_SHELL_FUNCTIONS
 )
 
 

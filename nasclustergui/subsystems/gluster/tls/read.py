@@ -11,7 +11,7 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise, gather_outcomes
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.resources import load_compact_script
+from nasclustergui.core.resources import Script, load_compact_script
 from nasclustergui.machines.certificates import describe_certificate_problem
 from nasclustergui.machines.scripts import run_tagged_script
 from nasclustergui.remote.node import Node, Nodes
@@ -62,7 +62,10 @@ def poll_tls(nodes: Nodes, names: Iterable[str], earlier: Mapping[str, NodeTls],
 
 def _read_node(node: Node, job: Job) -> tuple[NodeTls, bytes]:
     """Return the settings, and the certificate or b""."""
-    script = load_compact_script("gluster", "tls_status.sh") + load_compact_script("reboot", "certificate.sh")
+    script = Script(
+        load_compact_script("gluster", "tls_status.sh") + load_compact_script("reboot", "certificate.sh"),
+        name="gluster/tls",
+    )
     tags = run_tagged_script(node, job, script)
     stem = tags.get("file", [""])[0].removesuffix(".pem")
     fault = describe_certificate_problem(

@@ -13,7 +13,7 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.core.text import decode_text
 from nasclustergui.core.yaml_lines import YamlDocument
 from nasclustergui.local.certificates import parse_certificate
-from nasclustergui.machines.scripts import parse_tagged_lines, run_revised_script, shell, unexpected_output_error
+from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.machines.service_catalog import K3S_API_PORT
 from nasclustergui.machines.unit_files import ServiceStartConfig, parse_environment_file, parse_unit, unit_environment
 from nasclustergui.remote.node import Node, Nodes
@@ -30,7 +30,6 @@ from nasclustergui.subsystems.k3s.hosts.model import (
 )
 
 READ_SECONDS = 10.0
-_EARLIER_SCRIPTS = ("bbc0f35f23f4ff36",)
 _Tags = Mapping[str, Sequence[str]]
 _SHORT_FLAGS = {"c": "config", "d": "data-dir"}
 
@@ -64,7 +63,7 @@ def read_host(node: Node, job: Job) -> K3sHost:
 def _read_files(node: Node, data_dir: str, config_file: str, job: Job) -> K3sHost:
     command = shell(resource_text("k3s", "host.sh"), data_dir, config_file, timeout=READ_SECONDS)
     command = replace(command, include_in_recording=False, read_only=True)
-    result = run_revised_script(node, command, job, earlier_digests=_EARLIER_SCRIPTS)
+    result = node.run(command, job)
     tags = parse_tagged_lines(result)
     if "first-pod" not in tags:  # The script of earlier recordings did not look for the datastore.
         tags["sqlite"] = []

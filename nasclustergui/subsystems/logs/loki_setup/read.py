@@ -12,11 +12,9 @@ from nasclustergui.machines.files import parse_settings
 from nasclustergui.machines.firewall.facts import read_firewall
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.grafana_packages import needs_new_key
-from nasclustergui.machines.scripts import parse_tagged_lines, run_revised_script, shell, unexpected_output_error
+from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.logs.loki_setup.model import SETTINGS_FILE, LokiNodeFacts, LokiSetupState, LokiSpec
-
-_EARLIER_SCRIPT_DIGESTS = ("c79ff81bfc74fbb0",)
 
 
 def read_loki_setup(nodes: Nodes, job: Job, *, read_all_firewalls: bool = False) -> LokiSetupState:
@@ -29,12 +27,10 @@ def read_loki_setup(nodes: Nodes, job: Job, *, read_all_firewalls: bool = False)
 
 
 def _read_node(node: Node, with_firewall: bool, job: Job) -> LokiNodeFacts:
-    script = (
-        TAGGED_INTERFACES_SCRIPT
-        + load_compact_script("grafana_packages", "read.sh")
-        + load_compact_script("logs", "read_loki.sh")
+    script = load_compact_script("logs", "read_loki.sh").with_prelude(
+        TAGGED_INTERFACES_SCRIPT, load_compact_script("grafana_packages", "read.sh")
     )
-    result = run_revised_script(node, shell(script), job, earlier_digests=_EARLIER_SCRIPT_DIGESTS)
+    result = node.run(shell(script), job)
     tags = parse_tagged_lines(result)
     if not tags:
         raise unexpected_output_error(node.name, result)

@@ -12,13 +12,11 @@ from nasclustergui.machines.files import parse_settings
 from nasclustergui.machines.firewall.facts import read_firewall
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.grafana_packages import needs_new_key
-from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell
+from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.monitoring.grafana.model import SETTINGS_FILE, GrafanaNodeFacts, GrafanaSpec, GrafanaState
 from nasclustergui.subsystems.monitoring.model import PROMETHEUS_SERVER, MonitoringState
-
-_EARLIER_SCRIPT_DIGESTS = ("2237eeb21daf26fa",)
 
 
 def read_grafana(
@@ -40,12 +38,10 @@ def read_grafana(
 
 
 def _read_node(node: Node, host: str, with_firewall: bool, job: Job) -> GrafanaNodeFacts:
-    script = (
-        TAGGED_INTERFACES_SCRIPT
-        + load_compact_script("grafana_packages", "read.sh")
-        + load_compact_script("grafana", "read.sh")
+    script = load_compact_script("grafana", "read.sh").with_prelude(
+        TAGGED_INTERFACES_SCRIPT, load_compact_script("grafana_packages", "read.sh")
     )
-    result = run_revised_script(node, shell(script), job, earlier_digests=_EARLIER_SCRIPT_DIGESTS)
+    result = node.run(shell(script), job)
     tags = require_tagged_lines(node.name, result)
     spec = None
     if "settings" in tags:

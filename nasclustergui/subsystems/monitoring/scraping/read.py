@@ -5,7 +5,7 @@ import shlex
 from nasclustergui.core.command import Result
 from nasclustergui.machines.addresses import TAGGED_INTERFACES_SCRIPT, permanent_addresses
 from nasclustergui.machines.programs import catalog
-from nasclustergui.machines.programs.read import parse_status, status_arguments, with_print_programs
+from nasclustergui.machines.programs.read import parse_status, print_programs_function, status_arguments
 from nasclustergui.machines.scripts import parse_tagged_lines
 from nasclustergui.subsystems.monitoring.model import ScrapingFacts
 
@@ -32,7 +32,7 @@ read -r checksum < {EXPORTER_FOLDER}/started && grep -Eq ':{EXPORTER_PORT:04X} [
 [ ! -x /usr/sbin/smartd ] || echo @smartmontools
 [ ! -d /run/nascluster-smartd ] || echo @smartd
 [ ! -e {SMARTD_WARNING_SCRIPT} ] || echo @smartd-warning-script
-{with_print_programs(_PRINT_VERSIONS)}
+{print_programs_function()}{_PRINT_VERSIONS}
 echo @end"""
 
 

@@ -8,15 +8,13 @@ from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.resources import load_script, resource_text
-from nasclustergui.machines.scripts import run_revised_script, run_tagged_script, unexpected_output_error
+from nasclustergui.machines.scripts import run_tagged_script, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.share.adoption.commands import smb_conf_command
 from nasclustergui.subsystems.share.adoption.model import NfsFiles, SambaFiles
 from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.facts import read_node_facts
-
-_EARLIER_SCRIPT_DIGESTS = ("0fa19bf2632e770a",)
 
 
 def read_samba_files(nodes: Nodes, state: ShareState, job: Job) -> tuple[SambaFiles, ...]:
@@ -25,7 +23,7 @@ def read_samba_files(nodes: Nodes, state: ShareState, job: Job) -> tuple[SambaFi
 
 
 def _run_checked(node: Node, command: Command, job: Job) -> Result:
-    result = run_revised_script(node, command, job, earlier_digests=_EARLIER_SCRIPT_DIGESTS)
+    result = node.run(command, job)
     return check_result(node.name, command, result)
 
 

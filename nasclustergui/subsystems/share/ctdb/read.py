@@ -63,7 +63,7 @@ def listed_addresses(text: str) -> list[str]:
 
 def read_ctdb_addresses(cluster: Cluster, job: Job) -> tuple[CtdbAddresses, ...]:
     """Read those share nodes that have a CTDB configuration. Raises NasError if one does not respond."""
-    command = shell(TAGGED_INTERFACES_SCRIPT + load_script("share", "address_facts.sh"))
+    command = shell(load_script("share", "address_facts.sh").with_prelude(TAGGED_INTERFACES_SCRIPT))
     results = gather_or_raise(
         {name: partial(cluster.nodes[name].run, command) for name in cluster.profile.share.nodes}, job
     )

@@ -14,7 +14,7 @@ from nasclustergui.core.resources import load_script
 from nasclustergui.machines.programs.catalog import FILE_IMPORT
 from nasclustergui.machines.programs.model import needs_installation
 from nasclustergui.machines.programs.read import parse_status, status_arguments, with_print_programs
-from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell, unexpected_output_error
+from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes, run_checked
 from nasclustergui.subsystems.share.file_import.commands import STATUS_COMMAND, program_command
 from nasclustergui.subsystems.share.file_import.model import (
@@ -43,7 +43,7 @@ def read_import_node(node: Node, job: Job) -> ImportNode:
     script = with_print_programs(load_script("share_import", "read.sh"))
     command = shell(script, FILE_IMPORT.main_file, *status_arguments(FILE_IMPORT), timeout=90.0)
     command = replace(command, include_in_recording=False, read_only=True, identifying_words=5)
-    result = run_revised_script(node, command, job, earlier_digests=("777bb05fc3056ce8", "c4f45ed63a9ec4e0"))
+    result = node.run(command, job)
     tags = require_tagged_lines(node.name, result)
     return ImportNode(
         name=node.name,

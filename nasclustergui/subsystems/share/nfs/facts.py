@@ -14,7 +14,7 @@ from nasclustergui.machines.packages import PackageFacts, read_packages
 from nasclustergui.machines.programs.catalog import FAILOVER_AGENT, NFS_EVENTS
 from nasclustergui.machines.programs.model import needs_installation
 from nasclustergui.machines.programs.read import parse_status, status_arguments, with_print_programs
-from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell
+from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.model.nfs import NfsConfig, NfsServer
@@ -83,7 +83,7 @@ def read_node_facts(node: Node, job: Job) -> NfsNodeFacts:
     script = with_print_programs(load_script("share", "nfs", "facts.sh"))
     arguments = (*status_arguments(NFS_EVENTS), *status_arguments(FAILOVER_AGENT))
     command = replace(shell(script, *arguments), read_only=True, identifying_words=4)
-    result = run_revised_script(node, command, job, earlier_digests=("4292ee8b65ae508e",))
+    result = node.run(command, job)
     tags = require_tagged_lines(node.name, result)
     agent = parse_status(tags, FAILOVER_AGENT) if "installed" in tags else None
     return NfsNodeFacts(

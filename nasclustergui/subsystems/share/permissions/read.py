@@ -13,7 +13,7 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
-from nasclustergui.machines.scripts import run_revised_script, unexpected_output_error
+from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.share.config.validation import groups_by_bare_name
 from nasclustergui.subsystems.share.domain.status import require_working_membership
@@ -38,12 +38,6 @@ from nasclustergui.subsystems.share.permissions.effective_access import effectiv
 from nasclustergui.subsystems.share.permissions.share_rules import ShareRules
 from nasclustergui.subsystems.share.storage.acl_storage import normalize_path, share_storage, storage_nodes
 
-_EARLIER_ACCOUNTS_DIGESTS = ("86679f301471b9b7",)
-_EARLIER_ACL_DIGESTS = (
-    "63a459399932ca38",
-    "90cfddcec6ebafdc",
-    "676b2a41dfda3129",
-)
 _NUMBER = r"(0|[1-9][0-9]{0,9})"
 _TRUSTEE_PATTERNS = {AclKind.POSIX: rf"(user|group):{_NUMBER}", AclKind.WINDOWS: rf"S-1(-{_NUMBER}){{2,16}}"}
 
@@ -64,7 +58,7 @@ def read_acls(node: Node, storage: AclStorage, path: str, job: Job) -> Permissio
     """Read the permissions, without the names of the share and the trustees."""
     command = acl_command("read", storage, path)
     known = {"share": "", "path": path, "node": node.name}
-    found: Permissions = _query(node, command, Permissions, job, known=known, earlier_digests=_EARLIER_ACL_DIGESTS)
+    found: Permissions = _query(node, command, Permissions, job, known=known)
     return found
 
 
@@ -93,7 +87,7 @@ def find_trustees(
     with _naming_domain_faults(node, state, job):
         if missing := [name for name, trustee in trustees.items() if not trustee and name.lstrip("@")]:
             command = accounts_command("ids" if kind is AclKind.POSIX else "sids", *missing)
-            trustees |= _query_accounts(node, command, Mapping[str, str], job)
+            trustees |= _query(node, command, Mapping[str, str], job)
         for name, trustee in trustees.items():
             if not trustee:
                 text = _("{node} knows no user or group “{name}”.").format(node=permissions.node, name=name)
@@ -119,7 +113,7 @@ def read_effective_access(
 
 
 def read_login(node: Node, rules: ShareRules, job: Job) -> ShareLogin:
-    login: ShareLogin = _query_accounts(node, accounts_command("login", *rules.lookup_arguments()), ShareLogin, job)
+    login: ShareLogin = _query(node, accounts_command("login", *rules.lookup_arguments()), ShareLogin, job)
     return login
 
 
@@ -137,22 +131,11 @@ def _naming_domain_faults(node: Node, state: ShareState, job: Job) -> Iterator[N
 def _read_names(node: Node, trustees: set[str], job: Job) -> dict[str, str]:
     special = SPECIAL_NAMES[AclKind.POSIX] | SPECIAL_NAMES[AclKind.WINDOWS]
     command = accounts_command("names", *sorted(trustees - special.keys()))
-    return {**special, **_query_accounts(node, command, Mapping[str, str], job)}
+    return {**special, **_query(node, command, Mapping[str, str], job)}
 
 
-def _query_accounts(node: Node, command: Command, result_type: object, job: Job) -> Any:
-    return _query(node, command, result_type, job, earlier_digests=_EARLIER_ACCOUNTS_DIGESTS)
-
-
-def _query(
-    node: Node,
-    command: Command,
-    result_type: object,
-    job: Job,
-    known: Mapping[str, str] = {},
-    earlier_digests: tuple[str, ...] = (),
-) -> Any:
-    result = run_revised_script(node, command, job, earlier_digests=earlier_digests)
+def _query(node: Node, command: Command, result_type: object, job: Job, known: Mapping[str, str] = {}) -> Any:
+    result = node.run(command, job)
     if result.status == BINDINGS_MISSING_STATUS:
         text = _("Windows ACLs need the package {package} on {node}.").format(package=BINDINGS_PACKAGE, node=node.name)
         raise BindingsMissing(text, hint=_("Install it with “share permissions setup”."))

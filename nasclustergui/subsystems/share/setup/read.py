@@ -81,7 +81,9 @@ def read_smb_facts(cluster: Cluster, job: Job) -> SmbSetupFacts:
 
 
 def _read_node(node: Node, job: Job) -> SmbNodeFacts:
-    script = load_compact_script("failover", "node_facts.sh") + load_compact_script("share", "setup_facts.sh")
+    script = load_compact_script("share", "setup_facts.sh").with_prelude(
+        load_compact_script("failover", "node_facts.sh")
+    )
     command = shell(script, UNFINISHED_SETUP_BACKUP_DIR, timeout=90.0)
     tags = require_tagged_lines(node.name, node.run(replace(command, include_in_recording=False), job))
     lines = tags.get("interface", [])
