@@ -49,12 +49,12 @@ def resource_text(*names: str) -> Script:
 
 
 @cache
-def load_script(*names: str, final_newline: bool = True) -> Script:
+def load_script(*names: str) -> Script:
     """Return a node script without its opening comment and its ShellCheck directives."""
     source = resource_text(*names)
     lines = dropwhile(lambda line: line.startswith("#"), source.splitlines(keepends=True))
     script = "".join(line for line in lines if not line.lstrip().startswith("# shellcheck "))
-    return Script(script if final_newline else script.removesuffix("\n"), source.name)
+    return Script(script, source.name)
 
 
 @cache

@@ -11,7 +11,7 @@ from nasclustergui.core.resources import load_script, resource_text
 from nasclustergui.machines.scripts import run_tagged_script
 from nasclustergui.remote.node import Node
 
-_ENVIRONMENT_FILES = load_script("reboot", "environment_files.sh", final_newline=False)
+_ENVIRONMENT_FILES = load_script("reboot", "environment_files.sh")
 _ASSIGNMENT_PATTERN = re.compile(
     r"""^[ \t]*(\w+)[ \t]*=[ \t]*("(?:[^"\\]|\\.)*"|'[^']*'|(?:[^\n\\]|\\.)*)""", re.M | re.S
 )

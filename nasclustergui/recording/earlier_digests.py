@@ -155,7 +155,7 @@ EARLIER_DIGESTS: Mapping[str, tuple[str, ...]] = {
     "setup/address_and_units.sh": ("8120b66500a6278d",),
     "setup/facts.sh": ("69ecfd337225a7ac",),
     "setup/paths.sh": ("6587a5183e232787",),
-    "setup/survey.sh": ("39464fd6ab978313",),
+    "setup/survey.sh": ("925b2b1cea04eb6f",),
     "share/address_facts.sh": ("eb9822a09ce5853f",),
     "share/adoption/nfs_facts.sh": ("fcbed936e7226f8a",),
     "share/adoption/smb_conf.py": ("7127b61617d6b797", "0fa19bf2632e770a"),

@@ -146,7 +146,7 @@ def probe_mount(mount_point, paths):
     output = run_on_mount(mount_point, ["stat", "--file-system", "--format=%T %a %b", "--", *paths], DIRECTORY_TIMEOUT)
     if output is None:
         return dict.fromkeys(paths), {}
-    outcomes = dict(zip(paths, output.split("\n")))  # noqa: B905 (the node may have Python 3.9)
+    outcomes = dict(zip(paths, output.split("\n")))
     acls = ACL_SCRIPT and run_on_mount(mount_point, ["python3", "-ISc", ACL_SCRIPT, *paths], TIMEOUT / 2)
     try:
         return outcomes, json.loads(acls or "{}")

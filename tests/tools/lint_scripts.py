@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 RESOURCES = Path(__file__).resolve().parents[2] / "resources"
-# These scripts are sent with their comments, so a directive would change the digest that recordings know them by.
+# These scripts are sent with their comments, so a directive would show in plans.
 SHELLCHECK_OPTIONS = {
     "consul/survey.sh": ("--shell=sh", "--exclude=SC3013"),  # dash has -ef and -nt
     "reboot/etcd_files.sh": ("--shell=sh", "--exclude=SC3013"),

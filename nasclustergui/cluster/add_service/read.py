@@ -22,7 +22,7 @@ from nasclustergui.machines.upload import read_verified
 from nasclustergui.remote.node import Node
 from nasclustergui.session.session import Session
 
-_ADDRESS_AND_UNITS = load_script("setup", "address_and_units.sh", final_newline=False)
+_ADDRESS_AND_UNITS = load_script("setup", "address_and_units.sh")
 
 
 def read_service_facts(

@@ -24,7 +24,7 @@ _IP_FAMILIES = ("inet", "ip", "ip6")
 _DENIES = re.compile(r'"(?:drop|reject)":|"name": "REJECT"|"xt": null')
 _JUMP_TARGET = re.compile(r'"(?:jump|goto)": \{"target": "([^"]+)"')
 _MATCHES_SOURCE = re.compile(r'"op": "==", "left": \{"payload": \{"protocol": "ip6?", "field": "saddr"')
-_VERIFY = load_script("firewall", "nft_verify.sh", final_newline=False)
+_VERIFY = load_script("firewall", "nft_verify.sh")
 
 
 @dataclass(frozen=True)

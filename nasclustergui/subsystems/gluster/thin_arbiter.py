@@ -23,7 +23,7 @@ from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
 
 RETRY_INTERVAL = 60.0  # seconds after a failure
 DEFAULT_PORT = str(GLUSTERD_PORT)  # overridden by the volume's client.ta-brick-port
-CONNECTIONS_SCRIPT = load_script("gluster", "thin_arbiter_connections.sh", final_newline=False)
+CONNECTIONS_SCRIPT = load_script("gluster", "thin_arbiter_connections.sh")
 
 
 def thin_arbiter_endpoint(volume: Volume, location: str) -> tuple[str, str]:

@@ -16,7 +16,7 @@ READING_VERBS = re.compile(r"is-.*|list-.*|show|cat|status")
 NOT_ABOUT_UNITS = {"reboot"}
 EXEMPT_FILES = {
     PACKAGE / "machines/units.py",
-    PACKAGE / "subsystems/monitoring/read.py",  # Its script is built from constants, and recordings fix its text.
+    PACKAGE / "subsystems/monitoring/read.py",  # Its script is built from constants.
 }
 
 

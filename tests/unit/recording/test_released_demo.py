@@ -16,7 +16,7 @@ from tests.demo.walk.dead_ends import MISSING_DATA
 
 pytestmark = pytest.mark.extended
 
-RELEASES = {"1.0.0": "dd2d39091", "1.1.0": "b60f2ad01"}
+RELEASES = {"1.0.0": "dd2d39091", "1.1.0": "b60f2ad01", "1.2.0": "4cf5fd3f4"}
 UNRECORDED_COMMANDS = (
     "gluster volume profile",
     "gluster volume verify",

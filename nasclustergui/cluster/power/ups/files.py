@@ -48,7 +48,7 @@ def shutdown_files(
     """Return the scripts by path. They include the tasks of services that the cluster does not have yet."""
     tasks = [task for task in power_tasks(facts.profile) if task.runs_on(node)]
     reserved = reserved or stage_seconds(facts)
-    lines = [resource_text("power", "ups_shutdown.sh")]
+    lines: list[str] = [resource_text("power", "ups_shutdown.sh")]
     elapsed = 0
     for stage, limit in _STAGE_SECONDS.items():
         lines += [shlex.join(("stop", str(limit), *task_arguments(task))) for task in tasks if task.stage is stage]

@@ -64,8 +64,8 @@ def check_machines(
 
 
 def survey_machine(description: ClusterDescription, node: Node, job: Job) -> MachineSurvey:
-    script = resource_text("failover", "node_facts.sh")
-    script += resource_text("setup", "survey.sh").with_prelude(resource_text("setup", "owner.sh"))
+    preludes = (resource_text("failover", "node_facts.sh"), resource_text("setup", "owner.sh"))
+    script = resource_text("setup", "survey.sh").with_prelude(*preludes)
     command = shell(script, OWNER_FILE, COMPLETED_FILE).as_side_effect_free()
     survey = parse_machine_survey(node.name, node.run(command, job))
     storage = survey.address_in(description.storage.network) if description.storage.network else None

@@ -30,7 +30,7 @@ from nasclustergui.subsystems.gluster.round_trips import directory_step
 from nasclustergui.subsystems.gluster.tls.volume_steps import volume_tls_step
 from nasclustergui.subsystems.gluster.volumes.plans.create import plan_create_volume
 
-_WAIT_FOR_PEERS = load_script("setup", "wait_for_peers.sh", final_newline=False)
+_WAIT_FOR_PEERS = load_script("setup", "wait_for_peers.sh")
 _PROBE = 'gluster --mode=script --timeout=60 peer probe "$2" || exit 1\n' + _WAIT_FOR_PEERS
 _TIMEOUT = 180.0
 

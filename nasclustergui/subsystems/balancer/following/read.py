@@ -12,7 +12,7 @@ from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites, ServiceFollower
 
-_PREREQUISITES = load_script("balancer", "follower_prerequisites.sh", final_newline=False)
+_PREREQUISITES = load_script("balancer", "follower_prerequisites.sh")
 
 
 def parse_followers(node: str, text: str) -> tuple[ServiceFollower, ...]:

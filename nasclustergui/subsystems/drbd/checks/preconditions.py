@@ -39,7 +39,7 @@ class AdjustPreview:
 
 def preview_adjust(manager: DrbdManager, node: str, resource: str, job: Job, *, stacked: bool = False) -> AdjustPreview:
     options = ("--stacked",) if stacked else ()
-    script = load_script("drbd", "dry_run.sh", final_newline=False)
+    script = load_script("drbd", "dry_run.sh")
     command = shell(script, *options, "adjust", resource, timeout=STATE_CHANGE_TIMEOUT).as_side_effect_free()
     words = manager.run(node, command, job).stdout.split()
     if "accepted" in words:

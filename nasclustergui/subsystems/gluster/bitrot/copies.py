@@ -14,7 +14,7 @@ from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 READ_TIMEOUT = 1800.0  # seconds; the entire file is read
 
-INSPECT_SCRIPT = load_script("gluster", "bitrot_inspect_copy.sh", final_newline=False) + " "  # as in recordings
+INSPECT_SCRIPT = load_script("gluster", "bitrot_inspect_copy.sh")
 
 
 def parse_copy(brick: str, result: Result) -> FileCopy:

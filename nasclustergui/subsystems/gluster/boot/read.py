@@ -29,7 +29,7 @@ MAX_MOUNT_CHAIN = 8
 TAGS = ("UUID", "LABEL", "PARTUUID", "PARTLABEL")
 TaggedLines = Mapping[str, list[str]]  # first word → the rest of each line that starts with that word
 
-SCRIPT = load_script("gluster", "boot_mounts.sh", final_newline=False)
+SCRIPT = load_script("gluster", "boot_mounts.sh")
 
 
 def read_obstacles(

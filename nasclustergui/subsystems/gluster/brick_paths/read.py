@@ -13,7 +13,7 @@ from nasclustergui.subsystems.gluster.brick_paths.model import BrickPath, BrickP
 from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
 from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output
 
-INSPECT_SCRIPT = load_script("gluster", "brick_paths.sh", final_newline=False)
+INSPECT_SCRIPT = load_script("gluster", "brick_paths.sh")
 
 
 def parse_brick_paths(node: str, paths: Sequence[str], stdout: str) -> tuple[BrickPath, ...]:

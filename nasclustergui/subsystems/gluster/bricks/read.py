@@ -24,7 +24,7 @@ from nasclustergui.subsystems.gluster.rebalance.not_moved import explain_not_mov
 MAX_LISTED_FILES = 5  # file names listed per brick
 SEARCH_TIMEOUT = 600.0  # seconds allowed for searching a drained brick
 
-COUNT_FILES_SCRIPT = load_script("gluster", "remaining_files.sh", final_newline=False)
+COUNT_FILES_SCRIPT = load_script("gluster", "remaining_files.sh")
 
 
 @dataclass(frozen=True)

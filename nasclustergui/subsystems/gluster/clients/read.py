@@ -39,7 +39,7 @@ from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 CLIENT_LIST_TIMEOUT = 5.0  # seconds to wait for the client list before a plan is shown without it
-PROCESS_SCRIPT = load_script("gluster", "client_processes.sh", final_newline=False)
+PROCESS_SCRIPT = load_script("gluster", "client_processes.sh")
 
 SOCKET_LINE = re.compile(r"\s(?P<address>\S+):(?P<port>\d+)\s+\S+:(?P<brick_port>\d+)\s+users:.*?pid=(?P<pid>\d+)")
 DAEMON_NAMES = {

@@ -174,9 +174,7 @@ def volume_set_help() -> Command:
 
 
 MAX_INSPECTED_ENTRIES = 100  # entries per brick whose extended attributes are inspected
-INDEX_SCRIPT = load_script("gluster", "heal_index.sh", final_newline=False).with_constants(
-    MAX_INSPECTED_ENTRIES=MAX_INSPECTED_ENTRIES
-)
+INDEX_SCRIPT = load_script("gluster", "heal_index.sh").with_constants(MAX_INSPECTED_ENTRIES=MAX_INSPECTED_ENTRIES)
 
 
 def heal_indices(paths: Sequence[str]) -> Command:

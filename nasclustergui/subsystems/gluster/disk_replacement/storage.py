@@ -21,7 +21,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.model import (
 )
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
-INSPECT_SCRIPT = load_script("gluster", "disk_inspect.sh", final_newline=False)
+INSPECT_SCRIPT = load_script("gluster", "disk_inspect.sh")
 MAX_KERNEL_MESSAGES = 3  # kernel messages kept per brick
 
 

@@ -152,7 +152,7 @@ def _optional_count(pair: Element, name: str) -> int | None:
     return int(value) if value.isdigit() else None
 
 
-PREREQUISITES_SCRIPT = load_script("gluster", "geo_prerequisites.sh", final_newline=False) + " "  # as in recordings
+PREREQUISITES_SCRIPT = load_script("gluster", "geo_prerequisites.sh")
 
 
 def read_sessions(pool: Pool, volume: str, job: Job) -> tuple[GeoSession, ...]:

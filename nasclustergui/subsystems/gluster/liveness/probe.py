@@ -24,8 +24,8 @@ from nasclustergui.subsystems.gluster.pool import checked_script_output
 PING_TIMEOUT = 5  # seconds
 # The ONC RPC call that clients send as their own ping: program GF-DUMP (123451501), version 1, procedure 2.
 PING_CALL = r"\200\0\0\50\0\0\0\1\0\0\0\0\0\0\0\2\7\133\270\155\0\0\0\1\0\0\0\2" + r"\0" * 16
-PING_SCRIPT = load_script("gluster", "ping_brick.sh", final_newline=False).with_constants(PING_CALL=PING_CALL)
-PROBE_SCRIPT = load_script("gluster", "probe_bricks.sh", final_newline=False).with_constants(PING_TIMEOUT=PING_TIMEOUT)
+PING_SCRIPT = load_script("gluster", "ping_brick.sh").with_constants(PING_CALL=PING_CALL)
+PROBE_SCRIPT = load_script("gluster", "probe_bricks.sh").with_constants(PING_TIMEOUT=PING_TIMEOUT)
 
 
 @dataclass(frozen=True)

@@ -26,7 +26,7 @@ from nasclustergui.subsystems.gluster.options.model import (
 from nasclustergui.subsystems.gluster.pool import Pool, gluster_change_command
 
 DEFAULT_MARKER = "(DEFAULT)"
-GROUPS_SCRIPT = load_script("gluster", "option_groups.sh", final_newline=False)
+GROUPS_SCRIPT = load_script("gluster", "option_groups.sh")
 
 
 class ReportedValue(NamedTuple):

@@ -49,7 +49,7 @@ PLAIN_LINE = re.compile(
 UNCOUNTED_LINE = re.compile(r"^(?P<path>/.*?)(?: +N/A){6,7} *(?:\n|\Z)", re.MULTILINE)
 # A line of the plain list for a directory that has no limit of the listed kind.
 WITHOUT_LIMIT = re.compile(r"^/.*?(?: +N/A){2}(?: +\d\S*){1,2}(?: +N/A){3} *(?:\n|\Z)", re.MULTILINE)
-LIMIT_SCRIPT = load_script("gluster", "quota_limits.sh", final_newline=False)
+LIMIT_SCRIPT = load_script("gluster", "quota_limits.sh")
 DEFAULT_SOFT_LIMIT_MARKER = 2**64 - 1  # a stored soft limit that stands for the volume's default
 # seconds; listing takes 0.2 s, but 10 s while a node of the volume is offline, and holds the lock throughout
 LIST_TIMEOUT = 30

@@ -37,9 +37,7 @@ from nasclustergui.subsystems.gluster.rebalance.model import (
 )
 
 FIND_PROCESS_FUNCTION = load_script("gluster", "rebalance_process.sh")
-NODE_STATE_SCRIPT = load_script("gluster", "rebalance_state.sh", final_newline=False).with_prelude(
-    FIND_PROCESS_FUNCTION
-)
+NODE_STATE_SCRIPT = load_script("gluster", "rebalance_state.sh").with_prelude(FIND_PROCESS_FUNCTION)
 TERMINATE_SCRIPT = load_script("gluster", "rebalance_terminate.sh").with_prelude(FIND_PROCESS_FUNCTION)
 MAX_FILES_PER_NODE = 50
 NOT_MOVED_SCRIPT = load_script("gluster", "not_moved.sh")

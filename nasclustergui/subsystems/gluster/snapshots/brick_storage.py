@@ -16,7 +16,7 @@ from nasclustergui.subsystems.gluster.thin_pools.model import AUTOMOUNT_DEVICE
 
 FIRST_RELEASE_WITH_ZFS = 11
 
-SCRIPT = load_script("gluster", "snapshot_storage.sh", final_newline=False)
+SCRIPT = load_script("gluster", "snapshot_storage.sh")
 
 
 def parse_brick_storage(node: str, bricks: Sequence[Brick], result: Result) -> tuple[BrickSnapshotSupport, ...]:

@@ -44,7 +44,7 @@ INSTALL_SCRIPT = with_is_newer(with_replace_file(load_script("gluster", "schedul
 
 REMOVE_SCRIPT = load_script("gluster", "schedule_remove.sh")
 
-LIST_SCRIPT = load_script("gluster", "schedule_list.sh", final_newline=False) + " "  # as in recordings
+LIST_SCRIPT = load_script("gluster", "schedule_list.sh")
 
 # The script's messages, each with its translatable form.
 SCRIPT_MESSAGES = (

@@ -29,19 +29,17 @@ command -v getfattr >/dev/null || { echo "getfattr is not installed (package att
 """
 _PREAMBLE = load_script("gluster", "split_brain_find_item.sh").with_prelude(_REQUIRE_BRICK, GFID_PATH_SHELL_FUNCTIONS)
 
-INSPECT_SCRIPT = load_script("gluster", "split_brain_inspect.sh", final_newline=False).with_prelude(_PREAMBLE)
+INSPECT_SCRIPT = load_script("gluster", "split_brain_inspect.sh").with_prelude(_PREAMBLE)
 
 NAMES_SCRIPT = (
-    load_script("gluster", "split_brain_names.sh", final_newline=False)
+    load_script("gluster", "split_brain_names.sh")
     .with_constants(NAME_LIMIT=MAX_NAMES_PER_DIRECTORY + 1)
     .with_prelude(_PREAMBLE)
 )
 
-BRICK_IDS_SCRIPT = load_script("gluster", "brick_ids.sh", final_newline=False)
+BRICK_IDS_SCRIPT = load_script("gluster", "brick_ids.sh")
 
-INDEX_SCRIPT = load_script("gluster", "split_brain_index.sh", final_newline=False).with_constants(
-    INDEX_LIMIT=INDEX_LIMIT
-)
+INDEX_SCRIPT = load_script("gluster", "split_brain_index.sh").with_constants(INDEX_LIMIT=INDEX_LIMIT)
 
 
 def inspect_command(brick: str, items: Sequence[str]) -> Command:

@@ -19,9 +19,7 @@ BATCH_SIZE = 500  # GFIDs per command
 
 GFID_PATH_SHELL_FUNCTIONS = load_script("gluster", "gfid_functions.sh").with_constants(SEARCH_SECONDS=SEARCH_SECONDS)
 
-RESOLVE_SCRIPT = load_script("gluster", "gfid_paths.sh", final_newline=False).with_constants(
-    GFID_FUNCTIONS=GFID_PATH_SHELL_FUNCTIONS
-)
+RESOLVE_SCRIPT = load_script("gluster", "gfid_paths.sh").with_constants(GFID_FUNCTIONS=GFID_PATH_SHELL_FUNCTIONS)
 
 
 def resolve_gfids(pool: Pool, volume: Volume, brick: str, gfids: Sequence[str], job: Job) -> Mapping[str, str | None]:

@@ -120,7 +120,7 @@ def sender_config(node: str, address: str) -> str:
 
 def promtail_config(setup: NodeLogSetup, address: str) -> str:
     """Return a node's Promtail configuration."""
-    text = resource_text("logs", "promtail.yml")
+    text: str = resource_text("logs", "promtail.yml")
     if setup.has_docker:
         text += resource_text("logs", "promtail-docker.yml")
     host = f"[{address}]" if ":" in address else address

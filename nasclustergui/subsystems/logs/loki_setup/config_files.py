@@ -37,7 +37,7 @@ def _url_host(spec: LokiSpec) -> str:
 
 
 def _render(name: str, **values: str) -> str:
-    text = resource_text("logs", name)
+    text: str = resource_text("logs", name)
     for key, value in values.items():
         text = text.replace(f"@{key.upper()}@", value)
     return text

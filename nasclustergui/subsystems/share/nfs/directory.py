@@ -148,7 +148,7 @@ def _set_owner_step(node: str, export: NfsExport, ownership: DirectoryOwnership,
 
 
 def _directory_command(action: str, export: NfsExport, ownership: DirectoryOwnership) -> Command:
-    script = load_script("share", "nfs", "directory.sh")
+    script: str = load_script("share", "nfs", "directory.sh")
     if export.share_volume.supports(VolumeFeature.SUBVOLUMES):
         script = _WITH_SUBVOLUMES + script
     root = export.share_volume.mount_point

@@ -37,7 +37,7 @@ _RENAME = 'mv -T --backup=numbered "$1" "$2" && sync -f /etc /usr "$2"'
 
 
 def _script(name: str, *args: str, stdin: bytes = b"") -> Command:
-    script = load_compact_script("share", f"setup_{name}.sh")
+    script: str = load_compact_script("share", f"setup_{name}.sh")
     if "replace_file" in script:
         script = with_replace_file(script)
     return shell(script, *args, stdin=stdin, timeout=_TIMEOUT)
