@@ -45,6 +45,11 @@ class ShareVolume(ABC):
 
     @property
     @abstractmethod
+    def kind(self) -> str:
+        """How paths on the nodes name its kind."""
+
+    @property
+    @abstractmethod
     def has_holder(self) -> bool:
         """Whether one node at a time mounts and serves it, rather than all of them."""
 
@@ -113,6 +118,7 @@ class ShareVolume(ABC):
 
 
 class GlusterShareVolume(ShareVolume):
+    kind = "gluster"
     has_holder = False
     file_id_module = "glusterfs_fuse"
     vetoed_names = (CLUSTER_LOCK, PROBES)
@@ -152,6 +158,7 @@ class GlusterShareVolume(ShareVolume):
 
 
 class FailoverShareVolume(ShareVolume):
+    kind = "failover"
     has_holder = True
     file_id_module = "fileid"
     vetoed_names = (CLUSTER_LOCK, SNAPSHOTS, PROBES)

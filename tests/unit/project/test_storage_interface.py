@@ -9,12 +9,12 @@ MAX_KIND_TESTS = 25
 EXEMPT = (
     "core/share_volume.py",
     *(f"subsystems/{name}/" for name in ("gluster", "ceph")),
-    *(f"subsystems/share/{name}/" for name in ("storage", "failover", "subvolumes", "move")),
+    *(f"subsystems/share/{name}/" for name in ("storage", "failover", "holders", "subvolumes", "move")),
 )
 KIND_TEST = re.compile(
     r"""
     is_on_failover_volume | \bis_failover\b | \.gluster_volume\b | MountOrigin\.FAILOVER
-    | failover_volumes\.get\( | [=!]=\ failover_mount_point
+    | \.kind\ [=!]=\ "(failover|gluster)" | failover_volumes\.get\( | [=!]=\ failover_mount_point
     | (isinstance\(.*|\()(Failover|Gluster)ShareVolume(\)|\ if\ )
     """,
     re.VERBOSE,

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterable
 
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.snapshot_schedules import SCHEDULED_PREFIX, SchedulePeriod, SnapshotSchedule
 from nasclustergui.subsystems.share.model.failover import Subvolume
 from nasclustergui.subsystems.share.model.shares import SmbShare
@@ -28,7 +29,7 @@ def scheduled_label(period: SchedulePeriod) -> str:
 
 
 def share_schedules(share: SmbShare) -> dict[SchedulePeriod, SnapshotSchedule]:
-    words = share.parameters.get(SCHEDULES, "").split() if share.is_on_failover_volume else []
+    words = share.parameters.get(SCHEDULES, "").split() if _has_subvolumes(share) else []
     schedules = {}
     for match in filter(None, map(_SCHEDULE.fullmatch, words)):
         period = SchedulePeriod(match[1])
@@ -45,9 +46,13 @@ def format_schedules(schedules: Iterable[SnapshotSchedule]) -> str:
 
 def size_parameters(share: SmbShare) -> dict[str, str]:
     """Return what makes clients see a limit as the share's size. `statfs` does not report btrfs's quotas."""
-    return {DFREE_COMMAND: FREE_SPACE_PROGRAM, "dfree cache time": "2"} if share.is_on_failover_volume else {}
+    return {DFREE_COMMAND: FREE_SPACE_PROGRAM, "dfree cache time": "2"} if _has_subvolumes(share) else {}
 
 
 def needs_maintenance(share: SmbShare) -> bool:
     """Return whether every node that may get the share's volume needs the program for snapshots and limits."""
     return bool(share_schedules(share)) or share.parameter_value(DFREE_COMMAND) == FREE_SPACE_PROGRAM
+
+
+def _has_subvolumes(share: SmbShare) -> bool:
+    return share.share_volume.supports(VolumeFeature.SUBVOLUMES)

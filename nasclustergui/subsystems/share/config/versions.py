@@ -3,6 +3,7 @@
 import posixpath
 
 from nasclustergui.core.internal_names import SNAPSHOTS
+from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.subsystems.share.model.shares import SmbShare
 
 MOUNT_POINT = "/run/nascluster-versions"
@@ -15,20 +16,21 @@ _GLUSTER_NAMES = {
     "shadow:delimiter": SNAPSHOT_DELIMITER,
     "shadow:format": "ly_%Y%m%d-%H%M",
 }
-_FAILOVER_NAMES = {"shadow:snapprefix": "^[A-Za-z0-9-]*$", "shadow:delimiter": "_", "shadow:format": "_%Y%m%d-%H%M%S"}
+_SUBVOLUME_NAMES = {"shadow:snapprefix": "^[A-Za-z0-9-]*$", "shadow:delimiter": "_", "shadow:format": "_%Y%m%d-%H%M%S"}
 
 
 def version_parameters(share: SmbShare) -> dict[str, str]:
-    kind = "failover" if share.is_on_failover_volume else "gluster"
     return {
         "shadow:mountpoint": share.path.rstrip("/") or "/",
-        SNAPSHOT_DIRECTORY: posixpath.join(MOUNT_POINT, kind, share.volume, share.directory, SNAPSHOTS),
+        SNAPSHOT_DIRECTORY: posixpath.join(
+            MOUNT_POINT, share.share_volume.kind, share.volume, share.directory, SNAPSHOTS
+        ),
         **_name_parameters(share),
     }
 
 
 def _name_parameters(share: SmbShare) -> dict[str, str]:
-    return _FAILOVER_NAMES if share.is_on_failover_volume else _GLUSTER_NAMES
+    return _SUBVOLUME_NAMES if share.share_volume.supports(VolumeFeature.SUBVOLUMES) else _GLUSTER_NAMES
 
 
 def has_checked_versions(share: SmbShare) -> bool:

@@ -37,7 +37,7 @@ def clustered_lock_steps(state: ShareState, admin_node: str) -> LifecycleSteps:
 
 
 def local_lock_problems(state: ShareState) -> Iterator[Problem]:
-    shares = (share for share in state.shares if share.is_cluster_wide and not share.is_on_failover_volume)
+    shares = (share for share in state.shares if share.is_cluster_wide and not share.share_volume.has_holder)
     names = [share.name for share in shares if not share.is_read_only_for_all]
     if names and state.has_local_locks:
         advice = _("Delete these shares, and create them in this application, which makes the nodes share their locks.")

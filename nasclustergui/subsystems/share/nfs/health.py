@@ -48,7 +48,7 @@ def nfs_problems(state: ShareState) -> Iterator[Problem]:
 
 def _volume_problems(state: ShareState, name: str, exports: list[NfsExport]) -> Iterator[Problem]:
     """A volume without a holder, and a holder that cannot be read, have problems of their own."""
-    volume = state.failover_volumes.get(name)
+    volume = state.held_volume(exports[0].share_volume)
     if volume is None or not volume.holder or (holder := state.nfs.server(volume.holder)).error:
         return
     missing = [
