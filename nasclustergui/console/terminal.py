@@ -17,7 +17,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.masking import mask_secret_patterns
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.prompts import LoginPrompt, PromptAnswer
-from nasclustergui.core.text import decode_text, escape_for_terminal
+from nasclustergui.core.text import escape_for_terminal
+from nasclustergui.core.text_encoding import UTF16_MARKS, decode_text
 
 _prompt_lock = threading.Lock()
 # No-break spaces keep a number and its unit together, but `awk` and `sort` do not treat them as whitespace.
@@ -180,23 +181,28 @@ def ask_new_password(prompt: LoginPrompt, empty_error_text: str) -> Secret:
     return first.secret
 
 
-def read_password_file(file: str) -> Secret:
+def read_password_file(file: str, *, keep_invalid_bytes: bool = False) -> Secret:
     """Read a password from the first line of a file, or of standard input for "-".
 
+    `keep_invalid_bytes` is for unlocking data that an earlier release may have encrypted with such bytes.
     Raises InvalidInput, which never includes the content.
     """
     try:
-        text = _password_text(file)
+        content = _read_password_bytes(file)
     except OSError as error:
         text = _("The password file {file} cannot be read: {reason}.").format(file=file, reason=os_error_text(error))
         raise InvalidInput(text, field="password-file") from error
+    name = _("Standard input") if file == "-" else file
+    text = decode_text(
+        content, name, field="password-file", errors="surrogateescape" if keep_invalid_bytes else "strict"
+    )
     line = text.partition("\n")[0].rstrip("\r")
     if not line:
         raise InvalidInput(_("The first line of the password file is empty."), field="password-file")
     return Secret(line)
 
 
-def _password_text(file: str) -> str:
+def _read_password_bytes(file: str) -> bytes:
     """Return the content of the file, or the first line of standard input for "-". Raises OSError."""
     from nasclustergui.local.files import (  # Imported here to keep `--help` fast.
         DEFAULT_MAX_FILE_BYTES,
@@ -205,9 +211,10 @@ def _password_text(file: str) -> str:
     )
 
     if file != "-":
-        content = read_limited(os.path.expanduser(file), DEFAULT_MAX_FILE_BYTES, allow_pipes=True)
-        return decode_text(content, fallback_encoding="")
-    line = sys.stdin.readline(DEFAULT_MAX_FILE_BYTES + 1)
-    if len(line) > DEFAULT_MAX_FILE_BYTES:
+        return read_limited(os.path.expanduser(file), DEFAULT_MAX_FILE_BYTES, allow_pipes=True)
+    content = sys.stdin.buffer.readline(DEFAULT_MAX_FILE_BYTES + 1)
+    if content.startswith(UTF16_MARKS):  # Its lines do not end at the byte 0x0A.
+        content += sys.stdin.buffer.read(DEFAULT_MAX_FILE_BYTES + 1 - len(content))
+    if len(content) > DEFAULT_MAX_FILE_BYTES:
         raise file_too_large_error(DEFAULT_MAX_FILE_BYTES)
-    return line.removeprefix("\N{BYTE ORDER MARK}")
+    return content

@@ -40,19 +40,6 @@ def _escape(character: str) -> str:
     return character.encode("unicode_escape").decode()
 
 
-def decode_text(raw: bytes, fallback_encoding: str = "cp1252") -> str:
-    """Decode a UTF-8 or UTF-16 text file, or else use `fallback_encoding`.
-
-    An empty fallback keeps invalid bytes as surrogates.
-    """
-    if raw[:2] in (b"\xff\xfe", b"\xfe\xff"):
-        return raw.decode("utf-16", "replace")
-    try:
-        return raw.decode("utf-8-sig", "strict" if fallback_encoding else "surrogateescape")
-    except UnicodeDecodeError:
-        return raw.decode(fallback_encoding, "replace")
-
-
 def elide_scripts(command: str) -> str:
     """Replace each multi-line script in a command line with "…", keeping its arguments.
 

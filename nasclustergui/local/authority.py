@@ -16,7 +16,7 @@ from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.core.prompts import PromptKind
 from nasclustergui.local import certificates
 from nasclustergui.local.credentials import Credentials
-from nasclustergui.local.files import read_file, save_text
+from nasclustergui.local.files import read_file, read_pem_file, save_text
 from nasclustergui.local.paths import local_certificate_dir
 
 PASSPHRASE_VARIABLE = "NASCLUSTERGUI_CA_PASSPHRASE"
@@ -131,8 +131,8 @@ class StoredAuthority:
 
     def import_files(self, certificate_file: Path, key_file: Path, credentials: Credentials) -> None:
         """Store an existing CA, encrypting its key if necessary. Another stored CA is never replaced."""
-        certificate = read_file(certificate_file, field="ca")
-        key = read_file(key_file, field="ca_key")
+        certificate = read_pem_file(certificate_file, field="ca")
+        key = read_pem_file(key_file, field="ca_key")
         if self._holds_another_key(certificate, credentials):
             text = _("{folder} already contains another CA.").format(folder=self.folder)
             raise InvalidInput(text, hint=_("Move that folder elsewhere first."))
@@ -195,14 +195,14 @@ def missing_authority_error() -> InvalidInput:
 
 def passphrase_if_encrypted(key_file: str, credentials: Credentials | None) -> Secret | None:
     """Return the passphrase of any CA's key, or None if it needs none. May prompt. Raises InvalidInput."""
-    if not certificates.is_encrypted(read_file(key_file, field="ca_key")):
+    if not certificates.is_encrypted(read_pem_file(key_file, field="ca_key")):
         return None
     return _ask_passphrase(Path(key_file), credentials or Credentials())
 
 
 def _ask_passphrase(key_file: Path, credentials: Credentials) -> Secret:
     """Return the key's verified passphrase from the environment, the keyring or the user."""
-    key = read_file(key_file)
+    key = read_pem_file(key_file)
     if passphrase := _passphrase_from_environment():
         if not _unlocks(key, passphrase):
             text = _("The passphrase in {variable} does not unlock {file}.")

@@ -13,7 +13,7 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.secret import Secret
-from nasclustergui.core.text import decode_text
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.core.units import format_size
 
 _MAX_CREDENTIAL_BYTES = 2**20
@@ -183,7 +183,14 @@ def read_limited(path: str | Path, limit: int, *, allow_pipes: bool = False) -> 
 
 def read_credential_file(path: str, *, field: str) -> Secret:
     """Read a key, host keys or a certificate. Raises InvalidInput."""
-    return Secret(decode_text(read_file(path, _MAX_CREDENTIAL_BYTES, field=field)).replace("\r\n", "\n").strip())
+    text = decode_text(read_file(path, _MAX_CREDENTIAL_BYTES, field=field), path, field=field)
+    return Secret(text.replace("\r\n", "\n").strip())
+
+
+def read_pem_file(path: str | Path, limit: int = DEFAULT_MAX_FILE_BYTES, field: str = "file") -> bytes:
+    """Read certificates or a key as UTF-8. The parser reports invalid content. Raises the errors of `read_file`."""
+    text = decode_text(read_file(path, limit, field), errors="replace", allow_appended_utf16=True)
+    return text.replace("\N{BYTE ORDER MARK}", "").replace("\r\n", "\n").encode()  # A joined file has several marks.
 
 
 def read_file(path: str | Path, limit: int = DEFAULT_MAX_FILE_BYTES, field: str = "file") -> bytes:

@@ -12,7 +12,6 @@ from tempfile import TemporaryFile
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
-from nasclustergui.local.text_encoding import decode_local_text
 
 _POLL_INTERVAL = 0.2  # In seconds.
 
@@ -89,7 +88,8 @@ def run_captured(argv: Sequence[str], seconds: float) -> ProcessResult:
             process.wait()
         output.seek(0)
         errors.seek(0)
-        return ProcessResult(status, stdout=decode_local_text(output.read()), stderr=decode_local_text(errors.read()))
+        stdout, stderr = (file.read().decode("utf-8", "surrogateescape") for file in (output, errors))
+        return ProcessResult(status, stdout=stdout, stderr=stderr)
 
 
 def signal_group(process: subprocess.Popen[bytes], name: str) -> None:

@@ -12,9 +12,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_date
 from nasclustergui.local import certificates
 from nasclustergui.local.certificates import Certificate
-from nasclustergui.local.files import read_file
+from nasclustergui.local.files import read_pem_file
 from nasclustergui.local.system_trust import system_ca_certificates
-from nasclustergui.local.text_encoding import to_utf8
 
 
 @dataclass(frozen=True)
@@ -41,16 +40,16 @@ def load_server_certificate(certificate_file: str, key_file: str = "", ca_file: 
     The files may have their certificates in any order. Without `key_file`, the key is in the certificate file.
     """
     with _errors_of_field("certificate"):
-        content = _read_pem(certificate_file)
+        content = read_pem_file(certificate_file)
         supplied = certificates.split_bundle(content)
     with _errors_of_field("key"):
-        key = _parse_key(_read_pem(key_file) if key_file else content)
+        key = _parse_key(read_pem_file(key_file) if key_file else content)
         public_key = certificates.public_key(key)
         leaves = [candidate for candidate in supplied if candidate.public_key == public_key]
         if not leaves:
             raise InvalidInput(_("The key does not belong to the certificate."))
     with _errors_of_field("ca"):
-        supplied += certificates.split_bundle(_read_pem(ca_file)) if ca_file else ()
+        supplied += certificates.split_bundle(read_pem_file(ca_file)) if ca_file else ()
         leaf = max(leaves, key=lambda candidate: candidate.not_after)
         chain = _build_chain(leaf, supplied)
     with _errors_of_field("certificate"):
@@ -64,11 +63,6 @@ def _errors_of_field(field: str) -> Iterator[None]:
         yield
     except InvalidInput as error:
         raise InvalidInput(str(error), field=field, hint=error.hint, details=error.details) from error
-
-
-def _read_pem(path: str) -> bytes:
-    """Read a file that an editor on Windows may have saved."""
-    return to_utf8(read_file(path)).replace(b"\r\n", b"\n")
 
 
 def _parse_key(content: bytes) -> bytes:

@@ -9,9 +9,9 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.json_limits import check_json_limits
 from nasclustergui.core.os_errors import os_error_text
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.core.units import format_size
 from nasclustergui.local.files import FileRefused, read_limited, write_private
-from nasclustergui.local.text_encoding import to_utf8
 
 MAX_FILE_BYTES = 1024 * 1024
 MAX_KEY_PARTS = 16
@@ -46,11 +46,7 @@ def read_text(path: Path) -> str:
         raise _too_large(display_path(path)) from error
     except (OSError, ValueError) as error:
         raise file_error(_("{file} cannot be read: {reason}."), path, error) from error
-    try:
-        return to_utf8(data).decode()
-    except UnicodeDecodeError as error:
-        hint = _("The first invalid byte is at position {position}.").format(position=error.start + 1)
-        raise InvalidInput(_("{file} is not a UTF-8 text file.").format(file=display_path(path)), hint=hint) from error
+    return decode_text(data, display_path(path), field="", allow_appended_utf16=True)
 
 
 def _too_large(source: str) -> InvalidInput:

@@ -44,7 +44,9 @@ def restore(options: Namespace) -> Exit:
     if not options.nodes and (options.trust or options.without or options.password_file):
         raise InvalidInput(_("--trust, --without and --password-file require --nodes."))
     file = _absolute(options.file)
-    backup = decrypt_backup(read_intact_file(file), _read_passphrase(options, _("Passphrase of the backup")))
+    backup = decrypt_backup(
+        read_intact_file(file), _read_passphrase(options, _("Passphrase of the backup"), is_new=False)
+    )
     if options.cluster not in ("", backup.profile.name):
         text = _("The backup is of the cluster {name}. Leave out --cluster.").format(name=backup.profile.name)
         raise InvalidInput(text, field="cluster")
@@ -100,9 +102,9 @@ def _new_passphrase(options: Namespace) -> Secret:
     return passphrase
 
 
-def _read_passphrase(options: Namespace, prompt: str) -> Secret:
+def _read_passphrase(options: Namespace, prompt: str, *, is_new: bool = True) -> Secret:
     if options.passphrase_file:
-        return read_password_file(options.passphrase_file)
+        return read_password_file(options.passphrase_file, keep_invalid_bytes=not is_new)
     answer = ask_secret(LoginPrompt(PromptKind.PASSPHRASE, prompt, subject=options.file))
     if answer is None:
         hint = _("Enter it when prompted, or use --passphrase-file.")

@@ -11,7 +11,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.core.secret import Secret
 from nasclustergui.local import authority, certificates
-from nasclustergui.local.files import read_file
+from nasclustergui.local.files import read_pem_file
 from nasclustergui.local.paths import local_certificate_dir
 from nasclustergui.machines.certificates import read_certificates
 from nasclustergui.machines.daemons.catalog import ETCD
@@ -33,12 +33,12 @@ class EtcdTlsSpec:
 
 def finish_connection(session: Session, spec: EtcdTlsSpec, job: Job) -> None:
     """Save the files in the profile, unless TLS fails with them. May prompt. Raises NasError."""
-    ca = read_file(spec.ca, field="ca") if spec.ca else _fetch_ca(session.nodes, job)
+    ca = read_pem_file(spec.ca, field="ca") if spec.ca else _fetch_ca(session.nodes, job)
     folder = local_certificate_dir(session.profile) / f"etcd-{certificates.fingerprint(ca)[:8]}"
     etcd = authority.with_client_files(session.profile.etcd, folder)
     if spec.ca_key:
         passphrase = authority.passphrase_if_encrypted(spec.ca_key, session.credentials)
-        signer = authority.UnlockedAuthority(ca, read_file(spec.ca_key, field="ca_key"), passphrase or Secret())
+        signer = authority.UnlockedAuthority(ca, read_pem_file(spec.ca_key, field="ca_key"), passphrase or Secret())
         signer.write_client_files(session.user or "admin", folder)
     else:
         authority.save_pem(etcd.ca, certificates.certificate_blocks(ca))

@@ -1,7 +1,6 @@
 """The commands `setup` and `profile merge`."""
 
 import shlex
-import sys
 from argparse import Namespace
 from collections.abc import Callable
 from contextlib import closing, nullcontext
@@ -45,7 +44,8 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.prompts import LoginPrompt, PromptAnswer, PromptHandler, PromptKind
-from nasclustergui.core.text import decode_text
+from nasclustergui.core.text_encoding import decode_text
+from nasclustergui.local.files import read_standard_input
 from nasclustergui.local.profile_toml import parse_profile
 from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.machines.packages import require_available_packages
@@ -99,7 +99,7 @@ def setup(options: Namespace) -> Exit:
 
 def merge_profile(options: Namespace) -> Exit:
     """Save the profile on standard input, or add its nodes to the stored profile of the same name."""
-    file = save_merged_profile(parse_profile(decode_text(sys.stdin.buffer.read()), "-"))
+    file = save_merged_profile(parse_profile(decode_text(read_standard_input(), _("Standard input")), "-"))
     return print_message(options, {"file": str(file)}, _("Saved as {file}.").format(file=file))
 
 

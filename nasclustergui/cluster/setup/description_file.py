@@ -23,7 +23,7 @@ from nasclustergui.core.home_paths import expand_home, starts_at_home
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Environment, NodeRole, SshDefaults
 from nasclustergui.core.resources import resource_text
-from nasclustergui.core.text import decode_text
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.local.files import read_file
 from nasclustergui.local.toml_files import display_path, format_toml, write_text
 
@@ -75,14 +75,8 @@ def example_description() -> str:
 
 def read_description(path: Path) -> ClusterDescription:
     """Read and validate a description file. Raises InvalidInput."""
-    return parse_description(_decode(read_file(path, MAX_FILE_BYTES)), display_path(path))
-
-
-def _decode(raw: bytes) -> str:
-    """Decode the file. UTF-16 without a byte order mark shows in the null byte of the first, ASCII character."""
-    if b"\0" in raw[:2]:
-        return raw.decode("utf-16-le" if raw[0] else "utf-16-be", "replace")
-    return decode_text(raw)
+    source = display_path(path)
+    return parse_description(decode_text(read_file(path, MAX_FILE_BYTES), source, allow_windows_1252=True), source)
 
 
 def parse_description(text: str, source: str) -> ClusterDescription:

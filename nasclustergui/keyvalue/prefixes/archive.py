@@ -14,7 +14,6 @@ A key from Consul has `flags` unless they are 0, and counts as leased if a sessi
 import base64
 import binascii
 import calendar
-import codecs
 import contextlib
 import json
 import re
@@ -28,6 +27,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.json_limits import LimitExceeded, check_json_limits
 from nasclustergui.core.os_errors import os_error_text
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.core.units import format_count, format_size
 from nasclustergui.keyvalue.changes.diff import common_prefix_length, is_text
 from nasclustergui.local.files import read_limited, write_private
@@ -380,10 +380,7 @@ def load_archive(path: Path) -> KeyArchive:
                 text.format(file=path, size=format_size(file_size), maximum=format_size(MAX_FILE_BYTES)), field="file"
             )
         content = read_limited(path, MAX_FILE_BYTES, allow_pipes=True)
-        text = content.decode("utf-16" if content[:2] in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE) else "utf-8-sig")
     except OSError as error:
         text = _("{file} cannot be read: {reason}.").format(file=path, reason=os_error_text(error))
         raise InvalidInput(text, field="file") from error
-    except UnicodeDecodeError as error:
-        raise _invalid_file_error(_("The file is not a text file.")) from error
-    return parse_archive(text, path.name)
+    return parse_archive(decode_text(content, str(path)), path.name)

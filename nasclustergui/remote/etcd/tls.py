@@ -1,6 +1,5 @@
 """Loads the certificates of an etcd profile and diagnoses failed TLS connections."""
 
-import codecs
 import os
 import socket
 import ssl
@@ -14,6 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.core.text import printable
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.local.files import read_limited
 from nasclustergui.local.system_trust import system_ca_certificates
 from nasclustergui.remote.etcd.endpoint import Endpoint
@@ -108,12 +108,13 @@ def _read_pem(text: str, field: str, kind: bytes) -> bytes | None:
         raise _file_error(text, field, os_error_text(error)) from error
     except (ValueError, RuntimeError) as error:  # A NUL in the name, or an unknown ~user.
         raise _file_error(text, field, str(error)) from error
-    if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+    if "-----BEGIN ".encode("utf-16-le")[:-1] in content:  # OpenSSL and etcdctl open these files themselves.
         raise _file_error(text, field, _("it is saved as UTF-16, but must be UTF-8"))
     if b"-----BEGIN " not in content or kind + b"-----" not in content:
         reason = _("it contains no certificate in PEM format")
         raise _file_error(text, field, _("it contains no private key in PEM format") if field == "key" else reason)
-    return content.replace(codecs.BOM_UTF8, b"")  # OpenSSL skips a byte order mark, but gRPC does not.
+    # OpenSSL skips the byte order marks of joined files, but gRPC does not.
+    return decode_text(content, errors="replace").replace("\N{BYTE ORDER MARK}", "").encode()
 
 
 def _file_error(path: str, field: str, reason: str, details: str = "") -> InvalidInput:

@@ -10,9 +10,9 @@ from pathlib import Path
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.core.units import format_count
 from nasclustergui.local.files import FileRefused, read_limited
-from nasclustergui.local.text_encoding import decode_local_text
 
 SYSTEM_SSH_DIR = Path(os.environ.get("PROGRAMDATA", r"C:\ProgramData"), "ssh") if os.name == "nt" else Path("/etc/ssh")
 MAX_INCLUDE_DEPTH = 16  # Of nested includes, as in OpenSSH.
@@ -220,7 +220,9 @@ class ConfigFiles:
         with self._lock:
             if path in self._cache and self._cache[path][0] == stamp:
                 return self._cache[path][1]
-        texts = decode_local_text(read_limited(path, MAX_SIZE)).split("\n")
+        texts = decode_text(read_limited(path, MAX_SIZE), errors="surrogateescape", allow_appended_utf16=True).split(
+            "\n"
+        )
         parsed = (_parse_line(text, f"{path}:{number}") for number, text in enumerate(texts, 1))
         lines = tuple(line for line in parsed if line is not None)
         with self._lock:

@@ -14,9 +14,9 @@ from pathlib import Path
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown, InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.local.files import FileRefused, ensure_private_file, make_private_dir, read_limited
 from nasclustergui.local.paths import config_dir
-from nasclustergui.local.text_encoding import to_utf8
 from nasclustergui.local.toml_files import read_text, write_text
 from nasclustergui.remote.ssh.config_files import SYSTEM_SSH_DIR
 
@@ -128,7 +128,8 @@ class HostKeys:
             stamp = (status.st_mtime_ns, status.st_size)
             if file in self._cache and self._cache[file][0] == stamp:
                 return self._cache[file][1]
-            entries = parse_known_hosts(file, to_utf8(read_limited(file, MAX_SIZE)).decode("utf-8", "replace"))
+            text = decode_text(read_limited(file, MAX_SIZE), errors="replace", allow_appended_utf16=True)
+            entries = parse_known_hosts(file, text)
         except FileRefused as error:  # Skipping the file could hide a changed or revoked key.
             raise InvalidInput(_("{file} cannot be read ({reason})").format(file=file, reason=error)) from error
         except OSError:

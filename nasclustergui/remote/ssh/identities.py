@@ -13,8 +13,8 @@ from pathlib import Path
 from paramiko.message import Message
 
 from nasclustergui.core.i18n import _
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.local.files import read_limited
-from nasclustergui.local.text_encoding import to_utf8
 from nasclustergui.remote.ssh.agent import SshAgent
 from nasclustergui.remote.ssh.keys import KeyFiles, KeyProblem
 from nasclustergui.remote.ssh.route import Hop
@@ -158,7 +158,11 @@ def key_type_of(blob: bytes) -> str:
 
 def _read(path: Path) -> bytes:
     try:
-        return to_utf8(read_limited(path, MAX_KEY_FILE_BYTES)).strip()
+        return (
+            decode_text(read_limited(path, MAX_KEY_FILE_BYTES), errors="replace", allow_appended_utf16=True)
+            .encode()
+            .strip()
+        )
     except OSError:
         return b""
 

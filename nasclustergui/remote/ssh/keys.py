@@ -25,9 +25,9 @@ from cryptography.hazmat.primitives.serialization import (
 from nasclustergui.core.command import Secret
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.local.credentials import CredentialCache
 from nasclustergui.local.files import DEFAULT_MAX_FILE_BYTES, read_limited
-from nasclustergui.local.text_encoding import to_utf8
 
 
 class KeyProblem(Exception):
@@ -114,7 +114,7 @@ def _check_file(path: Path) -> tuple[int, int]:
 
 def _parse(path: Path, passphrase: Secret | None) -> paramiko.PKey:
     """Parse a key file. Raises KeyProblem, or PasswordRequiredException if it needs a passphrase."""
-    data = to_utf8(read_limited(path, DEFAULT_MAX_FILE_BYTES))
+    data = decode_text(read_limited(path, DEFAULT_MAX_FILE_BYTES), errors="replace", allow_appended_utf16=True).encode()
     if not data.lstrip().startswith(b"-----BEGIN"):
         raise _not_private_problem(path, data.lstrip())
     load = load_ssh_private_key if b"OPENSSH PRIVATE KEY" in data else load_pem_private_key

@@ -11,7 +11,6 @@ from pathlib import PurePosixPath
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.text import decode_text
 from nasclustergui.machines.fstab import unescape_mount_path
 from nasclustergui.machines.scripts import parse_tagged_lines, unexpected_output_error
 from nasclustergui.subsystems.drbd.config.model import ResourceConfig
@@ -133,7 +132,7 @@ def _parse_files(lines: Iterable[str], hostname: str) -> Configuration:
     files: dict[str, str | None] = {}
     for line in lines:
         encoded_path, _space, content = line.partition(" ")
-        path = posixpath.normpath(decode_text(bytes.fromhex(encoded_path)))
+        path = posixpath.normpath(bytes.fromhex(encoded_path).decode(errors="replace"))
         files[path] = None if content == "-" else decode_configuration(bytes.fromhex(content))
 
     def find_files(folder: str, pattern: str) -> dict[str, str | None]:

@@ -4,7 +4,7 @@ import pytest
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import summarize_names
-from nasclustergui.core.text import decode_text, elide_scripts, printable
+from nasclustergui.core.text import elide_scripts, printable
 from nasclustergui.keyvalue.locks.validation import validate_name
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
 from nasclustergui.subsystems.etcd.members.plans import find_member
@@ -37,12 +37,6 @@ def test_errors_quote_names_as_typed() -> None:
         validate_name("/büro/")
     with pytest.raises(InvalidInput, match=r"“http://büro\\t:1” is not"):
         parse_endpoint("http://büro\t:1")
-
-
-def test_common_text_encodings_are_decoded() -> None:
-    for kind in ("utf-8", "utf-8-sig", "utf-16", "cp1252"):
-        assert decode_text("büro".encode(kind)) == "büro"
-    assert decode_text(b"b\xfcro", "").encode(errors="surrogateescape") == b"b\xfcro"
 
 
 def test_long_name_lists_are_summarized() -> None:

@@ -90,7 +90,7 @@ def test_environment_and_role_are_case_insensitive(word: str) -> None:
 @pytest.mark.parametrize(
     ("content", "said"),
     [
-        (b"\xff\xfe", "is not a UTF-8 text file"),
+        (b"\xff\xfe", "line 1: The file is not encoded in UTF-8"),
         (b"name = \n", "is not valid TOML: .*line 1"),
         (b"[" * 50_000, "is not valid TOML"),
         (b"name = " + b"1" * 6000, "is not valid TOML"),

@@ -23,7 +23,6 @@ UNRECORDED_COMMANDS = (
     "node activity",
     "etcd role show",
     "etcd user show",
-    "share permissions",  # Its script has changed, and only a demo has its answers.
 )
 
 

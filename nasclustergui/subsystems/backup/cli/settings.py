@@ -95,7 +95,7 @@ def _credentials(options: Namespace, *, needs_password: bool) -> JobCredentials:
     }
     credentials = {file: read_credential_file(path, field=file) for file, path in files.items() if path}
     if options.password_file:
-        credentials[CredentialFile.PASSWORD] = read_password_file(options.password_file)
+        credentials[CredentialFile.PASSWORD] = read_password_file(options.password_file, keep_invalid_bytes=True)
     elif needs_password:
         prompt = LoginPrompt(PromptKind.PASSWORD, _("Repository password"), options.job)
         credentials[CredentialFile.PASSWORD] = ask_new_password(prompt, _("Enter the repository's password."))

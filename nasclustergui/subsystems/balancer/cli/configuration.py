@@ -11,6 +11,7 @@ from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.masking import SECRET_MASK, mask_secret_patterns
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.local.files import read_file, read_standard_input
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.balancer import plans
@@ -80,4 +81,7 @@ def _has_masked_line(old: bytes, new: bytes) -> bool:
 
 
 def _read_config_file(file: str) -> bytes:
-    return read_standard_input(MAX_CONFIG_BYTES) if file == "-" else read_file(file, MAX_CONFIG_BYTES)
+    """Return it as HAProxy needs it: without a byte order mark, and not in UTF-16. Other bytes are kept."""
+    content = read_standard_input(MAX_CONFIG_BYTES) if file == "-" else read_file(file, MAX_CONFIG_BYTES)
+    name = _("Standard input") if file == "-" else file
+    return decode_text(content, name, errors="surrogateescape").encode(errors="surrogateescape")

@@ -11,6 +11,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.core.units import format_size
 from nasclustergui.keyvalue.holding import HeldKey, run_while_held
 from nasclustergui.keyvalue.locks.cli import observe_leader
@@ -40,7 +41,7 @@ def transaction(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(
             _("Consul accepts at most {limit} in one transaction.").format(limit=format_size(MAX_REQUEST_BYTES))
         )
-    text = content.decode("utf-8-sig", "replace").replace("\r\n", "\n").rstrip("\n")
+    text = decode_text(content, _("Standard input")).replace("\r\n", "\n").rstrip("\n")
     plan = plan_transaction(session.profile.name, parse_txn(f"{text}\n\n\n"), options.datacenter)
     return run_plan_command(session, plan, options)
 

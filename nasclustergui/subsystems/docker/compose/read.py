@@ -14,7 +14,7 @@ from typing import Any
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.masking import is_secret_name, mask_argument
-from nasclustergui.core.text import decode_text
+from nasclustergui.core.text_encoding import InvalidEncoding, decode_text
 from nasclustergui.core.units import format_count, format_size
 from nasclustergui.core.yaml_lines import LineMessage, YamlPath, yaml_error
 from nasclustergui.subsystems.docker.commands import masked_value
@@ -140,6 +140,8 @@ def _read_dotenv(
         return env_files.parse_dotenv(decode_text(_read_referenced_file(read_file, ".env", budget)), external, budget)
     except FileNotFoundError:
         return {}
+    except InvalidEncoding as error:
+        raise yaml_error(LineMessage(NO_LINE, f".env: {LineMessage(error.line, error.reason)}")) from None
     except _UnreadableFileError as error:
         raise yaml_error(LineMessage(NO_LINE, str(error))) from None
     except env_files.EnvFileError as error:
@@ -275,9 +277,12 @@ class _ComposeFile(ComposeText):
         service["environment"] = environment
 
     def _read_env_file(self, file: str, path: YamlPath) -> dict[str, str | None]:
-        text = decode_text(self.read_referenced_file(file, path, self.errors))
         try:
+            text = decode_text(self.read_referenced_file(file, path, self.errors))
             literal = env_files.parse_env_file(text)
+        except InvalidEncoding as error:
+            self.errors.append(self.message_at(path, f"{file}: {LineMessage(error.line, error.reason)}"))
+            return {}
         except env_files.WhitespaceInNameError as error:
             self.add_finding(
                 self.errors, path, _("The name “{name}” in {file} contains whitespace."), name=error.name, file=file

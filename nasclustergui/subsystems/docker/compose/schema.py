@@ -15,7 +15,7 @@ from typing import Any
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.resources import resource_text
-from nasclustergui.core.text import decode_text
+from nasclustergui.core.text_encoding import InvalidEncoding, decode_text
 from nasclustergui.core.units import format_size
 from nasclustergui.core.yaml_lines import LineMessage, YamlDocument, YamlPath, yaml_error
 from nasclustergui.subsystems.docker.compose.interpolation import InterpolationError, interpolate
@@ -89,7 +89,11 @@ class ComposeText(YamlDocument):
                     NO_LINE, _("A Compose file can be at most {size}.").format(size=format_size(MAX_FILE_BYTES))
                 )
             )
-        super().__init__(decode_text(raw))
+        try:
+            text = decode_text(raw)
+        except InvalidEncoding as error:
+            raise yaml_error(LineMessage(error.line, error.reason)) from None
+        super().__init__(text)
 
     def add_finding(self, findings: list[LineMessage], path: YamlPath, text: str, /, **values: object) -> None:
         """Add a finding to `findings`, which is one of this file's three lists of errors and warnings."""

@@ -16,7 +16,7 @@ from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.text import decode_text
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.local.files import read_file
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.docker.compose.limits import MAX_FILE_BYTES
@@ -140,10 +140,10 @@ class StackDialog(FormDialog):
         self.file.edit.setText(event.mimeData().urls()[0].toLocalFile())
 
     def _load(self, path: str) -> None:
-        def show(raw: bytes) -> None:
+        def show(text: str) -> None:
             if path == self.file.edit.text():
                 self.name.setText(self.name.text() or Path(path).absolute().parent.name.lower())
-                self.text.setPlainText(decode_text(raw))
+                self.text.setPlainText(text)
                 self._file_text = self.text.toPlainText()
                 self.refresh()
 
@@ -153,7 +153,9 @@ class StackDialog(FormDialog):
 
         self._file_text = None
         if path:
-            self._reader.read(self, lambda _manager, _job: read_file(path, MAX_FILE_BYTES), show, on_error)
+            self._reader.read(
+                self, lambda _manager, _job: decode_text(read_file(path, MAX_FILE_BYTES), path), show, on_error
+            )
 
     def _go_to_line(self) -> None:
         """Move the cursor to the line that the selected finding names, as in "Line 12: …"."""

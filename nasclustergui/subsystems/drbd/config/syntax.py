@@ -1,12 +1,11 @@
 """Split a configuration file into statements. Error messages never quote the file, which may contain a secret."""
 
-import codecs
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.text import decode_text
+from nasclustergui.core.text_encoding import decode_text, has_byte_order_mark
 from nasclustergui.subsystems.drbd.config.model import ConfigError
 
 _MAX_DEPTH = 20
@@ -47,8 +46,7 @@ class InvalidStatement(Exception):
 
 def decode_configuration(raw: bytes) -> str:
     """Decode a file, keeping a byte order mark for `encoding_error` to find."""
-    has_mark = raw.startswith((codecs.BOM_UTF8, codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return (_BYTE_ORDER_MARK if has_mark else "") + decode_text(raw)
+    return (_BYTE_ORDER_MARK if has_byte_order_mark(raw) else "") + decode_text(raw, errors="replace")
 
 
 def encoding_error(file: str, text: str) -> ConfigError | None:
@@ -56,6 +54,8 @@ def encoding_error(file: str, text: str) -> ConfigError | None:
     for line, token in _tokenize(text):
         if token == _BYTE_ORDER_MARK:
             return ConfigError(file, line, _("drbdadm rejects a byte order mark. Save the file as UTF-8 without BOM."))
+        if "\0" in token:
+            return ConfigError(file, line, _("The file is not encoded in UTF-8."))
         if token.isspace():
             return ConfigError(file, line, _("drbdadm rejects special spaces, such as non-breaking ones."))
     return None

@@ -212,7 +212,7 @@ def read_local_file(path: str, field: str, label: str) -> bytes:
     """Read a small file on this workstation. Raises InvalidInput for the given field."""
     if not path:
         raise InvalidInput(_("{item} is missing.").format(item=label), field=field)
-    return files.read_file(path, _MAX_FILE_BYTES, field)
+    return files.read_pem_file(path, _MAX_FILE_BYTES, field)
 
 
 def check_certificate(

@@ -12,8 +12,7 @@ from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.plan import Consequence
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.local.authority import StoredAuthority
-from nasclustergui.local.files import read_file
-from nasclustergui.local.text_encoding import to_utf8
+from nasclustergui.local.files import read_pem_file
 from nasclustergui.machines.heartbeat.commands import read_heartbeat
 from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.node import Node, run_checked
@@ -88,7 +87,7 @@ def _read_facts(store: EtcdHandle, cluster: Cluster, target: RebuildTarget, job:
         ),
         has_authority=StoredAuthority.for_profile(profile).exists(),
         users_and_roles=read_users_and_roles(store, job),
-        ca_pem=to_utf8(read_file(profile.etcd.ca)).decode(errors="replace") if profile.etcd.ca else "",
+        ca_pem=read_pem_file(profile.etcd.ca).decode() if profile.etcd.ca else "",
     )
     settings = _member_settings(facts, cluster, job)
     paths = [path for files in (WORKER_FILES, *member_tls_files(settings)) for path in astuple(files)]

@@ -10,7 +10,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.resources import resource_text
-from nasclustergui.core.text import decode_text
+from nasclustergui.core.text_encoding import decode_text
 from nasclustergui.core.yaml_lines import YamlDocument
 from nasclustergui.local.certificates import parse_certificate
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
@@ -76,7 +76,7 @@ def _read_files(node: Node, data_dir: str, config_file: str, job: Job) -> K3sHos
 def parse_host(node: str, tags: _Tags) -> K3sHost:
     """Parse the output of host.sh."""
     hostname = tags["hostname"][0]
-    configs = [decode_text(b64decode(encoded)) for encoded in tags.get("config", ())]
+    configs = [decode_text(b64decode(encoded), errors="replace") for encoded in tags.get("config", ())]
     is_own = bool(configs) and configs[0].startswith(GENERATED_CONFIG_HEADER)
     units = list(_parse_units(tags, hostname))
     if not units:
@@ -123,10 +123,10 @@ def _first_pod_time(tags: _Tags) -> float | None:
 def _parse_units(tags: _Tags, hostname: str) -> Iterator[_Unit]:
     """Yield the units that run K3s, but not others with a similar name, such as a backup job."""
     for name, active_state, text in map(str.split, tags.get("unit", ())):
-        service = parse_unit([decode_text(b64decode(text))], unit=name, host=hostname)
+        service = parse_unit([decode_text(b64decode(text), errors="replace")], unit=name, host=hostname)
         environment = unit_environment(service)
         for encoded in tags.get(f"environment:{name}", ()):
-            environment |= parse_environment_file(decode_text(b64decode(encoded)))
+            environment |= parse_environment_file(decode_text(b64decode(encoded), errors="replace"))
         start = ServiceStartConfig(service, environment)
         if name in (SERVER_UNIT, AGENT_UNIT) or " ".join(start.argv[:2]).endswith(("k3s server", "k3s agent")):
             yield _Unit(name, active_state, start)

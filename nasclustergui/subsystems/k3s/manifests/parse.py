@@ -9,7 +9,7 @@ from typing import Any
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.json_limits import LimitExceeded, check_json_limits
-from nasclustergui.core.text import decode_text
+from nasclustergui.core.text_encoding import InvalidEncoding, decode_text
 from nasclustergui.core.units import format_size
 from nasclustergui.core.yaml_limits import DEFAULT_MAX_YAML_VALUES
 from nasclustergui.core.yaml_lines import InvalidYaml, YamlPath
@@ -63,12 +63,10 @@ def _file_error(name: str, text: str, line: int = 1) -> InvalidManifests:
 
 
 def _parse_documents(file: ManifestFile) -> _Documents:
-    text = (
-        decode_text(file.content, fallback_encoding="").removesuffix("\n") + "\n"
-    )  # kubectl completes the last line too
-    if invalid := re.search("[\udc80-\udcff]", text):
-        line = text.count("\n", 0, invalid.start()) + 1
-        raise _file_error(file.name, _("The file is not encoded in UTF-8."), line)
+    try:
+        text = decode_text(file.content).removesuffix("\n") + "\n"  # kubectl completes the last line too
+    except InvalidEncoding as error:
+        raise _file_error(file.name, error.reason, error.line) from None
     try:
         if text.lstrip().startswith("{") and (documents := _parse_json(text)):
             return documents

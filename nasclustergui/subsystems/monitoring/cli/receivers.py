@@ -46,5 +46,5 @@ def _apply_options(receiver: NamedReceiver, options: Namespace) -> NamedReceiver
 def _read_secret(file: str | None, current: str) -> str:
     if file is None:
         return current
-    text = read_password_file(file).removeprefix("\ufeff").strip() if file else ""
+    text = read_password_file(file).strip() if file else ""
     return Secret(text) if text else ""

@@ -58,7 +58,7 @@ def show_heartbeat(session: Session, options: Namespace) -> Exit:
 
 
 def set_heartbeat(session: Session, options: Namespace) -> Exit:
-    url = read_password_file(options.url_file).removeprefix("\ufeff").strip()
+    url = read_password_file(options.url_file).strip()
     if not url:
         raise InvalidInput(_("Enter the whole URL, beginning with https:// or http://."), field="url")
     return plan_and_run(session, options, plans.plan_set_heartbeat_url, read_state(session), Secret(url))

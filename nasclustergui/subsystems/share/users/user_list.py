@@ -10,8 +10,7 @@ from dataclasses import dataclass
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.text import decode_text
-from nasclustergui.local.text_encoding import to_utf8
+from nasclustergui.core.text_encoding import decode_text, has_byte_order_mark
 from nasclustergui.subsystems.share.users.list_columns import (
     ListColumn,
     can_form_logins,
@@ -76,8 +75,9 @@ def parse_user_list(content: bytes) -> UserList:
     """Raises InvalidInput if the file as a whole is unusable. A bad row is returned with its error."""
     if content.startswith(_WORKBOOK_SIGNATURES):
         raise InvalidInput(_("This file is a workbook."), hint=_("Save it as CSV."), field="file")
-    content = to_utf8(content)
-    text = decode_text(content)
+    text = decode_text(content, _("The user list"), allow_windows_1252=True)
+    is_windows_1252 = not has_byte_order_mark(content) and text.encode() != content
+    text = text.replace("\n\N{BYTE ORDER MARK}", "\n")  # of joined files
     lines = io.StringIO(text.rstrip("\x1a"), newline=None).readlines()
     header = _find_header(lines)
     users = tuple(_parse_row(line, cells, header) for line, cells in _rows(lines, header))
@@ -88,7 +88,7 @@ def parse_user_list(content: bytes) -> UserList:
     return UserList(
         users,
         tuple(ignored),
-        has_guessed_passwords=has_special_characters and text.encode() != content,
+        has_guessed_passwords=has_special_characters and is_windows_1252,
         has_formed_logins=ListColumn.USER not in header.indexes,
         has_password_column=ListColumn.PASSWORD in header.indexes,
     )

@@ -24,7 +24,7 @@ EXPECTED = parse_description(TEXT, "example")
 VARIANTS = {
     "crlf": TEXT.replace("\n", "\r\n").encode(),
     "cr": TEXT.replace("\n", "\r").encode(),
-    **{encoding: TEXT.encode(encoding) for encoding in ("utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "cp1252")},
+    **{encoding: TEXT.encode(encoding) for encoding in ("utf-8-sig", "utf-16", "cp1252")},
     "upper-case keys": re.sub(r"(?m)^[\[\w]+", lambda key: key[0].upper(), TEXT).encode(),
     "mixed headers": TEXT.replace("\n[[nodes]]", "\n[[Nodes]]", 2).encode(),
     "upper-case values": TEXT.replace("manager", "Manager").replace("false", "FALSE").replace("nas1", "NAS1").encode(),

@@ -296,11 +296,6 @@ def test_encoding_and_formatting_do_not_change_meaning(name: str, way: str) -> N
     assert stack(FILE_FORMATS[way](FILES[name])).services == stack(FILES[name]).services
 
 
-def test_legacy_encodings() -> None:
-    said = service("hostname: Büro")
-    assert stack(said.encode("latin-1")).services == stack(said).services
-
-
 def test_damaged_files_are_read_or_rejected() -> None:
     rng = random.Random(7)
     for _turn in range(400):
