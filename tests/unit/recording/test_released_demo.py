@@ -24,6 +24,7 @@ UNRECORDED_COMMANDS = (
     "etcd role show",
     "etcd user show",
 )
+UNRECORDED_BY_RELEASE = {"1.0.0": ("share permissions",)}  # Its demo has those of another share.
 
 
 @pytest.fixture(params=RELEASES)
@@ -33,7 +34,7 @@ def recording(request: pytest.FixtureRequest, tmp_path: Path) -> Path:
         shown = subprocess.run(("git", "show", demo), cwd=Path(__file__).parent, capture_output=True, check=True)
     except subprocess.CalledProcessError, FileNotFoundError:
         pytest.skip("the repository lacks the earlier release")
-    path = tmp_path / "office.nasrec"
+    path = tmp_path / f"{request.param}.nasrec"
     path.write_bytes(shown.stdout)
     return path
 
@@ -55,9 +56,10 @@ def test_states_and_machine_details_are_read(recording: Path) -> None:
 
 @pytest.mark.long
 def test_read_commands_find_their_answers(recording: Path) -> None:
+    unrecorded = (*UNRECORDED_COMMANDS, *UNRECORDED_BY_RELEASE.get(recording.stem, ()))
     missing = []
     for line in read_commands():
-        if not line.startswith(UNRECORDED_COMMANDS):
+        if not line.startswith(unrecorded):
             _status, output = run_command(f"--recording {shlex.quote(str(recording))} --at failed-disk {line}")
             assert "Recording at" in output, line
             if MISSING_DATA.search(output):
