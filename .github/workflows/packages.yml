@@ -85,7 +85,7 @@ jobs:
         with:
           init-shell: none
           environment-name: python
-          create-args: --channel conda-forge python=3.14
+          create-args: --channel conda-forge python=3.15
       - run: echo "$PYTHON_HOME/bin" >>"$GITHUB_PATH"
         env:
           PYTHON_HOME: ${{ steps.python.outputs.environment-path }}

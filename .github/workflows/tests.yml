@@ -37,7 +37,7 @@ jobs:
         with:
           init-shell: none
           environment-name: python
-          create-args: --channel conda-forge python=3.14
+          create-args: --channel conda-forge python=3.15
       - &python
         run: echo "$PYTHON_HOME/bin" >>"$GITHUB_PATH"
         env:

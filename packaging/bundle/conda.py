@@ -4,6 +4,8 @@ import json
 from dataclasses import dataclass
 from pathlib import Path
 
+_FORMATTED_COPIES = (".docx", ".rtf")  # Microsoft's licences also come as plain text.
+
 
 @dataclass(frozen=True)
 class CondaPackage:
@@ -23,6 +25,7 @@ def installed_packages(environment: Path) -> list[CondaPackage]:
 
 def _read_package(record: Path) -> CondaPackage:
     fields = json.loads(record.read_text("utf-8"))
-    licence_files = sorted(Path(fields["extracted_package_dir"], "info", "licenses").rglob("*"))
-    text = "\n\n".join(path.read_text("utf-8", "replace").strip() for path in licence_files if path.is_file())
+    licences = sorted(Path(fields["extracted_package_dir"], "info", "licenses").rglob("*"))
+    text_files = (path for path in licences if path.is_file() and path.suffix.lower() not in _FORMATTED_COPIES)
+    text = "\n\n".join(path.read_text("utf-8", "replace").strip() for path in text_files)
     return CondaPackage(fields["name"], fields["version"], fields["license"], text, frozenset(fields["files"]))

@@ -6,33 +6,20 @@ import shutil
 import subprocess
 import sys
 import zipfile
+from collections.abc import Callable
 from pathlib import Path
 
-from bundle import conda
 from bundle.lock import runtime_requirements
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 BUILD = ROOT / "build"
 DIST = ROOT / "dist"
-PYTHON = "3.14"  # as in python.txt and library.lock
-# conda-forge writes this prefix into its libraries. OpenSSL then reads /usr/lib/ssl, as Debian's does, and nothing
-# from the directory of the build.
+PYTHON = "3.14"  # as in each system's python*.lock
+LINUX_PYTHON_PINS = HERE.parent / "linux" / "python.lock"  # It also compiles the bytecode for the other systems.
+# conda-forge writes this prefix into its libraries. OpenSSL then reads /usr/lib/ssl, which is Debian's directory and
+# write-protected on macOS, and nothing from the directory of the build.
 CONDA_PREFIX = "/usr/lib"
-# Python and the libraries that its builds for Windows and macOS include, by their names in conda-forge.
-PYTHON_COMPONENTS = ("python", "bzip2", "libexpat", "libffi", "liblzma", "libmpdec", "libzlib", "openssl", "zstd")
-NOT_SHIPPED = (
-    "test",
-    "tkinter",
-    "idlelib",
-    "turtledemo",
-    "ensurepip",
-    "pydoc_data",
-    "lib-dynload",
-    "turtle.py",
-    "venv",
-    "site-packages",
-)
 
 
 def run(*argv: str | Path, **options: object) -> str:
@@ -57,33 +44,64 @@ def empty_dir(folder: Path) -> Path:
     return folder
 
 
-def _cache_dir(kind: str, pins: Path) -> Path:
-    """Return the directory for an environment. It changes with the contents of `pins`."""
-    return BUILD / kind / hashlib.sha256(pins.read_bytes()).hexdigest()[:12]
+def _cached(kind: str, pins: Path, create: Callable[[Path], None]) -> Path:
+    """Return the directory for these pins. `create` fills it on first use, while other builds wait."""
+    import fcntl  # Windows lacks it, and the unit tests import this module there.
+
+    folder = BUILD / kind / hashlib.sha256(pins.read_bytes()).hexdigest()[:12]
+    folder.parent.mkdir(parents=True, exist_ok=True)
+    with folder.with_suffix(".lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not (folder / "complete").exists():
+            create(empty_dir(folder))
+            (folder / "complete").touch()
+    return folder
 
 
 def tool_dir(pins: Path) -> Path:
     """Install hash-pinned Python tools into a cached environment, and return its bin directory."""
-    folder = _cache_dir("tools", pins)
-    if not (folder / "complete").exists():
-        run(sys.executable, "-m", "venv", empty_dir(folder))
+
+    def create(folder: Path) -> None:
+        run(sys.executable, "-m", "venv", folder)
         run(folder / "bin" / "pip", "install", "-q", "--no-deps", "--require-hashes", "--only-binary=:all:", "-r", pins)
-        (folder / "complete").touch()
+
+    return _cached("tools", pins, create) / "bin"
+
+
+def conda_environment(pins: Path, platform: str = "linux-64") -> Path:
+    """Install hash-pinned packages from conda-forge into a cached environment, and return its directory."""
+
+    def create(folder: Path) -> None:
+        if not shutil.which("micromamba"):
+            sys.exit("Install micromamba (https://mamba.readthedocs.io). It gets Python from conda-forge.")
+        downloads = {"CONDA_PKGS_DIRS": str(folder / "packages")}  # kept, since they hold the licences
+        target = ("--platform", platform, "--prefix", folder / "environment", "--relocate-prefix", CONDA_PREFIX)
+        run("micromamba", "create", "--yes", "--no-pyc", *target, "--file", pins, env=os.environ | downloads)
+
+    return _cached("conda", pins, create) / "environment"
+
+
+def application_environment(folder: Path, tools: str = "") -> Path:
+    """Install the application's dependencies for the Linux packages' Python, and return the bin directory.
+
+    It is reused until its requirements change. `tools` are further requirements with hashes.
+    """
+    base = conda_environment(LINUX_PYTHON_PINS)
+    requirements = f"{_application_requirements()}{tools}# {base}\n"  # so that another Python also renews it
+    installed_pins = folder / "requirements.txt"
+    if not installed_pins.exists() or installed_pins.read_text("utf-8") != requirements:
+        run(base / "bin" / "python", "-m", "venv", empty_dir(folder))
+        pins = folder / "pending.txt"
+        pins.write_text(requirements, "utf-8")
+        flags = ("-q", "--disable-pip-version-check", "--no-compile", "--require-hashes", "--only-binary", ":all:")
+        run(folder / "bin" / "pip", "install", *flags, "-r", pins)
+        pins.replace(installed_pins)  # marks the environment as complete
     return folder / "bin"
 
 
-def conda_environment(pins: Path) -> Path:
-    """Install hash-pinned packages from conda-forge into a cached environment, and return its directory."""
-    folder = _cache_dir("conda", pins)
-    environment = folder / "environment"
-    if not (folder / "complete").exists():
-        if not shutil.which("micromamba"):
-            sys.exit("Install micromamba (https://mamba.readthedocs.io). It gets Python from conda-forge.")
-        downloads = {"CONDA_PKGS_DIRS": str(empty_dir(folder) / "packages")}  # kept, since they hold the licences
-        options = ("--yes", "--no-pyc", "--relocate-prefix", CONDA_PREFIX, "--prefix", environment, "--file", pins)
-        run("micromamba", "create", *options, env=os.environ | downloads)
-        (folder / "complete").touch()
-    return environment
+def _application_requirements(overrides: str = "") -> str:
+    lock, project = ((ROOT / name).read_text("utf-8") for name in ("requirements.lock", "pyproject.toml"))
+    return runtime_requirements(lock, project, overrides)
 
 
 def install(requirements: Path, target: Path, platform: str) -> None:
@@ -97,8 +115,7 @@ def install(requirements: Path, target: Path, platform: str) -> None:
 def install_application(target: Path, platform: str, overrides: str = "") -> None:
     """Install the application's wheel and its dependencies. For `overrides`, see `runtime_requirements`."""
     pins = BUILD / "runtime.txt"
-    lock, project = ((ROOT / name).read_text() for name in ("requirements.lock", "pyproject.toml"))
-    pins.write_text(runtime_requirements(lock, project, overrides))
+    pins.write_text(_application_requirements(overrides), "utf-8")
     install(pins, target, platform)
     with zipfile.ZipFile(build_wheel(empty_dir(BUILD / "wheel"))) as wheel:
         wheel.extractall(target)
@@ -110,51 +127,13 @@ def build_wheel(folder: Path) -> Path:
     return folder / f"nasclustergui-{version()}-py3-none-any.whl"
 
 
-def python_files(platform: str) -> Path:
-    """Return the directory with CPython's shared libraries for a platform."""
-    folder = BUILD / "python" / PYTHON / platform
-    if not (folder / "deploy_libs").exists():
-        install(HERE / "python.txt", empty_dir(folder), platform)
-    return folder / "deploy_libs"
-
-
-def library_environment() -> Path:
-    """Return a Python for Linux in the version of `python_files`, which lack the standard library."""
-    return conda_environment(HERE / "library.lock")
-
-
-def standard_library() -> Path:
-    """Return the directory with CPython's standard library, which is the same on all platforms."""
-    return library_environment() / "lib" / f"python{PYTHON}"
-
-
-def write_python_licences(target: Path) -> None:
-    """Write the licences of CPython and its bundled components into one file."""
-    packages = {package.name: package for package in conda.installed_packages(library_environment())}
-    sections = (f"{name}\n{'=' * 60}\n{packages[name].licence_text}\n" for name in PYTHON_COMPONENTS)
-    target.write_text("\n".join(sections), "utf-8")
-
-
 def compile_modules(folder: Path, *, legacy_layout: bool = False) -> None:
     """Compile the bytecode in advance, because the installation directory may be read-only.
 
     With `legacy_layout`, each .pyc file is placed next to its source, as imports from a ZIP archive require.
     """
     flags = ("-q", "--invalidation-mode", "unchecked-hash", "-s", folder, *(("-b",) if legacy_layout else ()))
-    run(library_environment() / "bin" / "python", "-I", "-m", "compileall", *flags, folder)
-
-
-def library_archive(archive: Path) -> None:
-    """Pack the compiled standard library into a ZIP archive that Python can import from."""
-    work = empty_dir(BUILD / "python" / "archive")
-    skip = shutil.ignore_patterns(*NOT_SHIPPED, "__pycache__", "_sysconfigdata*", "config-*", "*.txt")
-    shutil.copytree(standard_library(), work, ignore=skip, dirs_exist_ok=True)
-    compile_modules(work, legacy_layout=True)
-    with zipfile.ZipFile(archive, "w", zipfile.ZIP_DEFLATED) as zip_file:
-        for module in sorted(work.rglob("*.pyc")):
-            info = zipfile.ZipInfo(str(module.relative_to(work)))  # dated 1980, for reproducible builds
-            info.compress_type = zipfile.ZIP_DEFLATED
-            zip_file.writestr(info, module.read_bytes())
+    run(conda_environment(LINUX_PYTHON_PINS) / "bin" / "python", "-I", "-m", "compileall", *flags, folder)
 
 
 def version() -> str:

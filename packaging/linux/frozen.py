@@ -1,11 +1,9 @@
 """Freezes the application with PyInstaller, in a separate build environment."""
 
 import os
-import shutil
 from pathlib import Path
 
 from bundle import parts
-from bundle.lock import runtime_requirements
 from bundle.parts import ROOT, run
 
 HERE = Path(__file__).resolve().parent
@@ -13,25 +11,9 @@ BUILD = parts.BUILD / "linux"
 
 
 def build_environment() -> Path:
-    """Return the bin directory of the build environment, which is reused until its requirements change."""
-    lock = runtime_requirements(
-        (ROOT / "requirements.lock").read_text("utf-8"), (ROOT / "pyproject.toml").read_text("utf-8")
-    )
-    lock += (HERE / "tools.lock").read_text("utf-8")
-    base = parts.conda_environment(HERE / "python.lock")
-    lock += f"# {base}\n"  # so that another Python also renews the environment
-    folder = BUILD / "environment"
-    installed_pins = BUILD / "environment" / "requirements.txt"
-    if not installed_pins.exists() or installed_pins.read_text("utf-8") != lock:
-        shutil.rmtree(folder, ignore_errors=True)
-        BUILD.mkdir(parents=True, exist_ok=True)
-        run(base / "bin" / "python", "-m", "venv", folder)
-        pins = BUILD / "requirements.txt"
-        pins.write_text(lock, "utf-8")
-        flags = ("-q", "--disable-pip-version-check", "--no-compile", "--require-hashes", "--only-binary", ":all:")
-        run(folder / "bin" / "pip", "install", *flags, "-r", pins)
-        pins.replace(installed_pins)  # marks the environment as complete
-    return folder / "bin"
+    """Return the bin directory of the environment with the application's dependencies and PyInstaller."""
+    tools = (HERE / "tools.lock").read_text("utf-8")
+    return parts.application_environment(BUILD / "environment", tools)
 
 
 def freeze() -> Path:

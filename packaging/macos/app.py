@@ -7,7 +7,7 @@ import shutil
 import sys
 from pathlib import Path
 
-from bundle import icons, parts, trim
+from bundle import icons, parts, runtime, trim
 from macos import checks, closure, macho
 
 HERE = Path(__file__).resolve().parent
@@ -16,10 +16,8 @@ RECORDING_TYPE = "org.nasclustergui.recording"
 MIN_MACOS = "15.0"  # what the libraries of PySide6 are built for, although its wheel is tagged for 13
 PROCESSORS = {"arm64": ("aarch64", macho.ARM64), "x86_64": ("x86_64", macho.X86_64)}
 LIBPYTHON = f"libpython{parts.PYTHON}.dylib"
-# The linker copies libpython's install name into the launcher, so it must point into the bundle.
-ORIGINAL_INSTALL_NAME = f"/Library/Frameworks/Python.framework/Versions/{parts.PYTHON}/Python".encode()
-BUNDLED_INSTALL_NAME = f"@executable_path/../Frameworks/{LIBPYTHON}".encode()
-NOT_SHIPPED = ("_test*", "_ctypes_test*", "xx*", "_xx*", "*curses*", "libncurses*", "libpanel*", "readline*")
+CONDA_PLATFORMS = {"arm64": "osx-arm64", "x86_64": "osx-64"}
+NOT_SHIPPED = ("_test*", "_ctypes_test*", "xx*", "_xx*", "_curses*", "_tkinter*", "readline*")  # extension modules
 
 
 def build(name: str) -> Path:
@@ -35,8 +33,9 @@ def build(name: str) -> Path:
     _trim(packages)
     parts.compile_modules(packages)
     archive = home / "lib" / f"python{parts.PYTHON.replace('.', '')}.zip"
-    parts.library_archive(archive)
-    _install_python(app, packages, f"{arch}-apple-darwin")
+    environment = parts.conda_environment(HERE / f"python-{name}.lock", CONDA_PLATFORMS[name])
+    runtime.write_library_archive(environment / "lib" / packages.name, archive)
+    _install_python(app, packages, runtime.PythonRuntime(environment))
     _strip_architectures(app, processor)
     _build_launcher(app, f"{arch}-macos.{MIN_MACOS}")
     _write_metadata(app)
@@ -82,20 +81,22 @@ def _libraries(packages: Path) -> list[Path]:
     return [*packages.glob("PySide6/*.dylib"), *packages.glob("PySide6/Qt/lib/*.framework/Versions/A/Qt*")]
 
 
-def _install_python(app: Path, packages: Path, platform: str) -> None:
-    extensions = packages / "lib-dynload"
-    skip = shutil.ignore_patterns(*NOT_SHIPPED, LIBPYTHON, "*.py")
-    source = parts.python_files(platform)
-    shutil.copytree(source, extensions, ignore=skip)
-    for path in source.glob("*.py"):  # build information for `sysconfig`
-        shutil.copy(path, packages)
-    library = (source / LIBPYTHON).read_bytes()
-    (app / "Frameworks").mkdir()
-    (app / "Frameworks" / LIBPYTHON).write_bytes(
-        library.replace(ORIGINAL_INSTALL_NAME, BUNDLED_INSTALL_NAME.ljust(len(ORIGINAL_INSTALL_NAME), b"\0"))
-    )
+def _install_python(app: Path, packages: Path, python: runtime.PythonRuntime) -> None:
+    """Copy Python's binaries. The extension modules search for their libraries two directories above their own."""
+    source = python.environment / "lib"
+    all_modules = (source / packages.name / "lib-dynload").glob("*.so")
+    modules = {path for path in all_modules if not any(map(path.match, NOT_SHIPPED))}
+    python.copy(modules, packages / "lib-dynload")
+    python.copy(runtime.with_dependencies(modules, source, _own_libraries) - modules, packages.parent)
+    python.copy(runtime.with_dependencies([source / LIBPYTHON], source, _own_libraries), app / "Frameworks")
+    python.write_licences(app / "Resources" / "python" / "LICENSE.txt")
     shutil.copy(parts.ROOT / "LICENSE", app / "Resources" / "LICENSE.txt")
-    parts.write_python_licences(app / "Resources" / "python" / "LICENSE.txt")
+
+
+def _own_libraries(binary: Path) -> list[str]:
+    """Return the file names of the libraries that a binary of conda-forge does not take from macOS."""
+    libraries = macho.read(binary.read_bytes()).libraries
+    return [library.removeprefix("@rpath/") for library in libraries if library.startswith("@rpath/")]
 
 
 def _strip_architectures(app: Path, processor: int) -> None:
@@ -108,7 +109,8 @@ def _build_launcher(app: Path, target: str) -> None:
     (app / "MacOS").mkdir()
     python = parts.tool_dir(HERE / "tools.txt") / "python"
     flags = ("-target", target, "-Os", "-s", "-o", app / "MacOS" / "nasclustergui", HERE / "launcher.c")
-    parts.run(python, "-m", "ziglang", "cc", *flags, app / "Frameworks" / LIBPYTHON)
+    libpython = ("-Wl,-rpath,@executable_path/../Frameworks", app / "Frameworks" / LIBPYTHON)
+    parts.run(python, "-m", "ziglang", "cc", *flags, *libpython)
 
 
 def _write_metadata(app: Path) -> None:

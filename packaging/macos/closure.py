@@ -4,9 +4,11 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 
+from bundle.parts import CONDA_PREFIX
 from macos import macho
 
 SYSTEM = ("/usr/lib/", "/System/Library/")
+CONDA_LIBRARIES = f"{CONDA_PREFIX}/lib/"  # looks like a directory of macOS, but does not exist there
 
 
 def binaries(root: Path) -> list[Path]:
@@ -23,7 +25,7 @@ def problems(contents: Path, processor: int) -> Iterator[str]:
         if binary.processor != processor:
             yield f"{name} is for another processor ({binary.processor:#x})"
         for library in binary.libraries:
-            if not library.startswith(SYSTEM) and not _is_bundled(library, binary, path, contents):
+            if not _is_part_of_macos(library) and not _is_bundled(library, binary, path, contents):
                 yield f"{name} needs {library}, which is neither in the .app nor part of macOS"
 
 
@@ -45,6 +47,10 @@ def needed(root: Path) -> set[Path]:
         if os.path.basename(library) != path.name  # a library lists its own name first
     }
     return {path for path in binaries(root) if path.name in names}
+
+
+def _is_part_of_macos(library: str) -> bool:
+    return library.startswith(SYSTEM) and not library.startswith(CONDA_LIBRARIES)
 
 
 def _is_bundled(library: str, binary: macho.Binary, path: Path, contents: Path) -> bool:

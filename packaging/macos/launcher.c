@@ -27,6 +27,7 @@ int main(int argc, char **argv)
         return 1;
     strcpy(strrchr(home, '/'), "/../Resources/python");
     Py_SetPythonHome(Py_DecodeLocale(home, NULL));
+    setenv("PYTHONTZPATH", "/usr/share/zoneinfo", 0); /* conda-forge's Python expects its own time zones */
 
     /* isolated from other Pythons; no byte code, which would break the signature */
     char *fixed_args[] = {argv[0], "-I", "-S", "-B", "-X", "utf8", "-m", "nasclustergui"};

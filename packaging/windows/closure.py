@@ -16,22 +16,26 @@ WINDOWS = frozenset(f"{name}.dll" for name in _DLLS.split()) | {"winspool.drv"}
 API_SETS = ("api-ms-win-", "ext-ms-win-")
 
 
+def is_part_of_windows(name: str) -> bool:
+    """Return whether Windows has a library with this lower-case name."""
+    return name in WINDOWS or name.startswith(API_SETS)
+
+
 def images(root: Path) -> list[Path]:
     return sorted(path for path in root.rglob("*") if path.suffix.lower() in pe.SUFFIXES)
 
 
-def problems(root: Path, searched: tuple[Path, ...] = (), built_later: tuple[str, ...] = ()) -> Iterator[str]:
+def problems(root: Path, searched: tuple[Path, ...] = ()) -> Iterator[str]:
     """Yield a message for each file that would fail to load.
 
-    `root` contains the executables. `searched` lists the directories that packages add to the DLL search path, and
-    `built_later` names DLLs that the build will still add.
+    `root` contains the executables. `searched` lists the directories that packages add to the DLL search path.
     """
     for path in images(root):
         image = pe.read(path)
         if image.machine != pe.AMD64:
             yield f"{path.relative_to(root)} is for another processor ({image.machine:#x})"
-        for name in sorted(set(image.imports) - set(built_later)):
-            if name not in WINDOWS and not name.startswith(API_SETS) and not _find(name, path.parent, root, *searched):
+        for name in sorted(image.imports):
+            if not is_part_of_windows(name) and not _find(name, path.parent, root, *searched):
                 yield f"{path.relative_to(root)} needs {name}, which is neither shipped nor part of Windows"
 
 

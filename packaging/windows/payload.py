@@ -3,9 +3,10 @@
 import re
 import shutil
 import sys
+from collections.abc import Iterable
 from pathlib import Path
 
-from bundle import icons, parts, trim
+from bundle import icons, parts, runtime, trim
 from windows import closure, pe
 
 HERE = Path(__file__).resolve().parent
@@ -14,6 +15,7 @@ PLATFORM = "x86_64-pc-windows-msvc"
 DIGITS = parts.PYTHON.replace(".", "")
 DLL = f"python{DIGITS}.dll"
 STABLE_ABI_DLL = "python3.dll"
+PYTHON_PINS = HERE / "python.lock"
 GCC = "x86_64-w64-mingw32-gcc"
 WINDRES = "x86_64-w64-mingw32-windres"
 # The GUI and console launchers
@@ -21,8 +23,8 @@ APP = "NAS Cluster GUI.exe"
 COMMAND = "nasclustergui.exe"
 OTHER_PLUGINS = ("platforms/qdirect2d.dll", "platforms/qminimal.dll", "imageformats/qpdf.dll")
 PTH = "library\\python.zip\nlibrary\nlibrary\\site-packages\n"  # the complete sys.path
-LIBRARIES = ("lib", "_", "select", "pyexpat", "sqlite3", "unicodedata")  # name prefixes
-NOT_SHIPPED = ("_test*", "*.cp3*", "_ctypes_test*", "*tkinter*", "tcl*", "tk8*", "winsound*")
+NOT_SHIPPED = ("_test*", "_ctypes_test*", "_tkinter*", "winsound*")  # extension modules
+VC_RUNTIME = ("vcruntime140.dll", "vcruntime140_1.dll")  # Qt and other packages use these too.
 
 
 def build() -> Path:
@@ -30,11 +32,9 @@ def build() -> Path:
     root = collect_libraries()
     library = root / "library"
     parts.compile_modules(library / "site-packages")
-    parts.library_archive(library / "python.zip")
-    _build_stable_abi_dll(root)
+    runtime.write_library_archive(python_environment() / "Lib", library / "python.zip")
     _build_launchers(root)
     shutil.copy(parts.ROOT / "LICENSE", root / "LICENSE.txt")
-    parts.write_python_licences(library / "python-license.txt")
     check_libraries(root)
     return root
 
@@ -50,11 +50,16 @@ def collect_libraries() -> Path:
     return root
 
 
-def check_libraries(root: Path, built_later: tuple[str, ...] = ()) -> None:
+def python_environment() -> Path:
+    """Return the directory with conda-forge's Python for Windows."""
+    return parts.conda_environment(PYTHON_PINS, "win-64")
+
+
+def check_libraries(root: Path) -> None:
     """Abort the build if a file needs a DLL that Windows would not find."""
     packages = root / "library" / "site-packages"
     searched = (*(packages / name for name in ("PySide6", "shiboken6")), *packages.glob("*.libs"))
-    if problems := list(closure.problems(root, searched, built_later)):
+    if problems := list(closure.problems(root, searched)):
         sys.exit("\n".join(problems))
 
 
@@ -77,38 +82,25 @@ def _trim(packages: Path) -> None:
 
 
 def _install_python(root: Path, library: Path) -> None:
-    """Copy Python's core DLLs next to the executables, and its extension modules into `library`."""
-    source = parts.python_files(PLATFORM)
-    for path in source.iterdir():
-        if path.suffix in (".pyd", ".dll") and path.name.startswith(LIBRARIES):
-            shutil.copy(path, library)
-    for pattern in NOT_SHIPPED:
-        trim.remove(library.glob(pattern))
-    shutil.copy(source / DLL, root)
-    for path in (library / "site-packages" / "shiboken6").glob("vcruntime140*.dll"):
-        shutil.copy(path, root)
+    """Copy Python's core DLLs next to the executables, and its extension modules with their DLLs into `library`."""
+    python = runtime.PythonRuntime(python_environment())
+    source = python.environment
+    core = _with_dependencies(source / name for name in (DLL, STABLE_ABI_DLL, *VC_RUNTIME))
+    python.copy(core, root)
+    modules = (path for path in source.glob("DLLs/*.pyd") if not any(map(path.match, NOT_SHIPPED)))
+    core_names = {path.name for path in core}
+    python.copy((path for path in _with_dependencies(modules) if path.name not in core_names), library)
+    python.write_licences(library / "python-license.txt")
     (root / f"python{DIGITS}._pth").write_text(PTH)
 
 
-def _build_stable_abi_dll(root: Path) -> None:
-    """Build python3.dll, which stable-ABI modules link to. It forwards every symbol to the bundled Python."""
-    work = parts.empty_dir(parts.BUILD / "windows" / "python3")
-    names = pe.read(root / DLL).exports
-    forwarders = "".join(f'  {name} = "{DLL[:-4]}.{name}"\n' for name in names)
-    (work / "python3.def").write_text(f"LIBRARY python3.dll\nEXPORTS\n{forwarders}")
-    (work / "entry.c").write_text("int entry(void *module, unsigned reason, void *reserved) { return 1; }\n")
-    parts.run(
-        GCC,
-        "-s",
-        "-shared",
-        "-nostdlib",
-        "-Wl,-e,entry",
-        "-o",
-        root / STABLE_ABI_DLL,
-        "entry.c",
-        "python3.def",
-        cwd=work,
-    )
+def _with_dependencies(binaries: Iterable[Path]) -> set[Path]:
+    """Add the DLLs that the binaries need. conda-forge has copies of Windows' own C runtime, which are left out."""
+
+    def imports(path: Path) -> list[str]:
+        return [name for name in pe.read(path).imports if not closure.is_part_of_windows(name)]
+
+    return runtime.with_dependencies(binaries, python_environment() / "Library" / "bin", imports)
 
 
 def _build_launchers(root: Path) -> None:

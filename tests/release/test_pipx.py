@@ -18,6 +18,7 @@ from packaging.version import Version
 
 from nasclustergui import __version__
 from tests.release.requirements import require_commands
+from tests.tools.oldest_python import DEMO_COMMANDS, IMPORT_EVERY_MODULE
 from tests.tools.parts import ROOT
 
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
@@ -25,14 +26,6 @@ DEPENDENCIES = [Requirement(text) for text in PROJECT["dependencies"]]
 ALLOWED_PYTHONS = SpecifierSet(PROJECT["requires-python"])
 PYSIDE_PYTHONS = SpecifierSet(metadata.metadata("PySide6-Essentials")["Requires-Python"])
 PYTHONS = list((ALLOWED_PYTHONS & PYSIDE_PYTHONS).filter(f"3.{minor}" for minor in range(100)))
-IMPORT_EVERY_MODULE = """
-import importlib, pkgutil, nasclustergui
-modules = [module.name for module in pkgutil.walk_packages(nasclustergui.__path__, "nasclustergui.")]
-for name in modules:
-    importlib.import_module(name)
-print(nasclustergui.__file__, len(modules), sep="\\n")
-"""
-DEMO_COMMANDS = ("status", "gluster volume list", "etcd member list")
 # The demo uses no connection and the smoke test only one page, so these tests exercise the libraries.
 LIBRARY_TESTS = (
     "tests/unit/local/test_server_certificate.py",

@@ -22,6 +22,7 @@ ETCD_TESTS = (  # the unit tests that start a real etcd
     "tests/unit/subsystems/etcd/members/test_real_membership.py",
     "tests/unit/subsystems/etcd/test_real_postconditions.py",
 )
+OLDEST_PYTHON = "3.14"
 PART_GOAL_MINUTES = 20
 GUESTS = "guests"  # each emulated machine can occupy a whole processor
 WINDOWS_BUILD = "the Windows build"  # its files in build/ and dist/
@@ -96,6 +97,7 @@ def parts() -> Iterator[Part]:
     yield Part("types", (str(BIN / "mypy"),), cpu_bound=True)
     yield Part("contracts", (str(BIN / "lint-imports"),))
     yield Part("docs", (sys.executable, "-m", "mkdocs", "build", "--strict"))
+    yield Part(f"python-{OLDEST_PYTHON}", (sys.executable, "-m", "tests.tools.oldest_python"), cpu_bound=True)
     yield from _parts_by_tier("unit")
     yield from _parts_by_tier("gui", "not x11")
     yield Part("x11", PYTEST, _files_with_mark("gui", "x11"), x11=True, markers=("x11",))

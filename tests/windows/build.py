@@ -49,13 +49,11 @@ def build_python_launcher(folder: Path) -> Path:
 def build_test_python(installation: Path) -> Path:
     """Return a python.exe with the binaries of an installation, the whole standard library and requirements.lock."""
     lock = ROOT / "requirements.lock"
-    pins = lock.read_bytes() + (parts.HERE / "python.txt").read_bytes()
+    pins = lock.read_bytes() + payload.PYTHON_PINS.read_bytes()
     folder = parts.BUILD / "windows" / f"python-{hashlib.sha256(pins).hexdigest()[:12]}"
     if not (folder / "python.exe").exists():
         parts.empty_dir(folder)
-        shutil.copytree(
-            parts.standard_library(), folder / "Lib", ignore=shutil.ignore_patterns("site-packages", "lib-dynload")
-        )
+        shutil.copytree(payload.python_environment() / "Lib", folder / "Lib", ignore=shutil.ignore_patterns("site-*"))
         shutil.copytree(installation / "library", folder / "DLLs", ignore=shutil.ignore_patterns("site-*", "*.zip"))
         for library in installation.glob("*.dll"):
             shutil.copy(library, folder)

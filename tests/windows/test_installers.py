@@ -91,6 +91,7 @@ def test_life_cycle(
             setup = machine.home / "Downloads" / installers.setup.name
             assert app.run_script("install_while_running.py", setup).stdout.split() == ["2"]
         app.run_script("import_all.py")
+        print(app.run_script("use_standard_library.py").stdout)
         machine.run(app.folder / payload.APP, "--smoke", "--shot", output / f"windows-{name}-start.png")
 
         recording = machine.home / "Downloads" / "Störung am Montag.nasrec"

@@ -103,6 +103,7 @@ def test_dependencies_must_be_inside_the_app(tmp_path: Path) -> None:
         "a.so": binary("@loader_path/../../outside.dylib"),
         "b.so": binary("/Library/Python"),
         "c.so": binary("@rpath/x"),
+        "d.so": binary("/usr/lib/lib/libssl.3.dylib"),  # conda-forge's prefix
     }
     write(contents / "Resources", bad)
     found = list(closure.problems(contents, macho.ARM64))
@@ -110,6 +111,7 @@ def test_dependencies_must_be_inside_the_app(tmp_path: Path) -> None:
         "Resources/a.so needs @loader_path/../../outside.dylib",
         "Resources/b.so needs /Library/Python",
         "Resources/c.so needs @rpath/x",
+        "Resources/d.so needs /usr/lib/lib/libssl.3.dylib",
     ]
 
 
@@ -254,10 +256,6 @@ def test_nothing_is_signed_without_a_certificate(apple: AppleTools, monkeypatch:
     monkeypatch.setenv("MACOS_CERTIFICATE", "")
     developer_id.sign_image(Path("a.dmg"))
     assert apple.commands == []
-
-
-def test_our_python_path_is_no_longer_than_the_original() -> None:
-    assert len(app.BUNDLED_INSTALL_NAME) <= len(app.ORIGINAL_INSTALL_NAME)
 
 
 @pytest.mark.parametrize("size", [dmg.SECTOR, dmg.CHUNK_SIZE, dmg.CHUNK_SIZE + 700])

@@ -1,17 +1,21 @@
 """What the Windows and macOS packages share: pinned dependencies, trimming and icons."""
 
+import json
 import re
 import struct
 import subprocess
 import sys
+import tomllib
 from pathlib import Path
 
 import pytest
 
+from tests.tools.parts import OLDEST_PYTHON
+
 ROOT = Path(__file__).parents[3]
 sys.path.append(str(ROOT / "packaging"))
 
-from bundle import icons, lock, parts, trim
+from bundle import icons, lock, parts, runtime, trim
 
 LOCK = """\
 # made by a tool
@@ -78,20 +82,56 @@ def test_every_dependency_is_pinned_by_hash() -> None:
         assert all(entry.endswith("\\") for entry in entries), file  # Its hashes follow.
 
 
-@pytest.mark.parametrize("name", ["bundle/library.lock", "linux/python.lock"])
-def test_python_is_pinned_by_hash(name: str) -> None:
+@pytest.mark.parametrize(
+    ("name", "platform"),
+    [
+        ("linux/python.lock", "linux-64"),
+        ("windows/python.lock", "win-64"),
+        ("macos/python-arm64.lock", "osx-arm64"),
+        ("macos/python-x86_64.lock", "osx-64"),
+    ],
+)
+def test_python_is_a_final_release_pinned_by_hash(name: str, platform: str) -> None:
     _comments, packages = (ROOT / "packaging" / name).read_text().split("@EXPLICIT\n")
-    assert f"/python-{parts.PYTHON}." in packages
-    assert all(re.fullmatch(r"https://\S+/conda-forge/\S+#[0-9a-f]{64}", line) for line in packages.splitlines())
+    assert re.search(rf"/python-{re.escape(parts.PYTHON)}\.\d+-\w+_cp\d+\.conda#", packages)
+    pin = rf"https://conda\.anaconda\.org/conda-forge/({platform}|noarch)/\S+#[0-9a-f]{{64}}"
+    assert all(re.fullmatch(pin, line) for line in packages.splitlines())
 
 
-def test_standard_library_matches_the_binaries() -> None:
-    (version,) = re.findall(r"CPython (\d+\.\d+\.\d+)", (parts.HERE / "python.txt").read_text())
-    assert f"/python-{version}-" in (parts.HERE / "library.lock").read_text()
+def test_python_of_the_installers_is_the_oldest_supported() -> None:
+    settings = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
+    assert settings["project"]["requires-python"] == f">={parts.PYTHON}"  # ruff takes its target from this
+    assert settings["tool"]["mypy"]["python_version"] == OLDEST_PYTHON == parts.PYTHON
 
 
-def test_packages_ship_the_python_of_the_checkout() -> None:
-    assert (ROOT / ".python-version").read_text().strip() == parts.PYTHON
+def test_workflows_use_the_python_of_the_checkout() -> None:
+    workflows = "".join(path.read_text("utf-8") for path in (ROOT / ".github" / "workflows").iterdir())
+    assert set(re.findall(r"python=(\S+)", workflows)) == {(ROOT / ".python-version").read_text().strip()}
+
+
+def test_libraries_of_python_are_found_transitively(tmp_path: Path) -> None:
+    needs = {"_ssl.pyd": ["LIBSSL.dll", "kernel32.dll"], "libssl.dll": ["crypto.dll"], "Crypto.dll": ["libssl.dll"]}
+    create_files(tmp_path, "_ssl.pyd", "bin/libssl.dll", "bin/Crypto.dll", "bin/tk.dll")
+    found = runtime.with_dependencies([tmp_path / "_ssl.pyd"], tmp_path / "bin", lambda path: needs[path.name])
+    assert {path.name for path in found} == set(needs)
+
+
+def test_licences_are_those_of_the_copied_files(tmp_path: Path) -> None:
+    environment = tmp_path / "environment"
+    for name in ("openssl", "tk"):
+        create_files(tmp_path, f"environment/lib/{name}.dll", f"environment/conda-meta/{name}.json")
+        licences = tmp_path / name / "info" / "licenses"
+        licences.mkdir(parents=True)
+        (licences / "LICENSE.TXT").write_text(f"Terms of {name}")
+        (licences / "LICENSE.DOCX").write_bytes(b"PK")
+        record = {"name": name, "version": "3", "license": "MIT", "files": [f"lib/{name}.dll"]}
+        record["extracted_package_dir"] = str(tmp_path / name)
+        (environment / "conda-meta" / f"{name}.json").write_text(json.dumps(record))
+    python = runtime.PythonRuntime(environment)
+    python.copy([environment / "lib" / "openssl.dll"], tmp_path / "out")
+    python.write_licences(tmp_path / "out" / "licences.txt")
+    assert remaining_files(tmp_path / "out") == {"openssl.dll", "licences.txt"}
+    assert (tmp_path / "out" / "licences.txt").read_text() == f"openssl 3: MIT\n{'=' * 60}\nTerms of openssl\n"
 
 
 def test_version_matches_application() -> None:
@@ -129,8 +169,8 @@ import re
 import sys
 import pyqtgraph
 import nasclustergui.window.cluster_opener
-from nasclustergui.registry import load_pages
-load_pages()
+from nasclustergui.registry import import_page_modules
+import_page_modules()
 print(*(name.partition(".")[2] for name in sys.modules if name.startswith("PySide6.Qt")))
 """
 

@@ -66,6 +66,7 @@ class Checkout:
         self.tool("dpkg-query", '#!/bin/sh\nshift 2\nfor name; do echo "ii :$name:"; done\n')
         self.tool("apt-get", f"#!/bin/sh\ntouch {root}/apt.log\nexit 1\n")
         self.tool("python3", PYTHON)
+        self.tool("python3.15", OTHER_PYTHON)
         self.tool("../pip.sh", PIP)
         self.set_requirements("# one")
 
@@ -157,11 +158,19 @@ def test_new_packages_are_installed_with_the_existing_python(checkout: Checkout)
     assert checkout.run("lab") == f"{checkout.root}/.venv.d/2\n"
 
 
-def test_versioned_python_is_used_if_the_default_is_too_old(checkout: Checkout) -> None:
+@pytest.mark.parametrize("name", ["python3.14", "python3.15"])
+def test_versioned_python_is_used_if_the_default_is_too_old(checkout: Checkout, name: str) -> None:
     checkout.tool("python3", OTHER_PYTHON)
     checkout.tool("python3.14", OTHER_PYTHON)
-    checkout.tool("python3.15", PYTHON)
+    checkout.tool(name, PYTHON)
     assert checkout.run("lab") == f"{checkout.root}/.venv.d/1\n"
+
+
+def test_newest_python_is_preferred(checkout: Checkout) -> None:
+    checkout.tool("python3.14", PYTHON)
+    checkout.tool("python3.15", f'{PYTHON}touch "$3/newest"\n')
+    checkout.run("lab")
+    assert (checkout.venv / "newest").exists()
 
 
 def test_environment_with_a_python_that_is_too_old_is_replaced(checkout: Checkout) -> None:

@@ -22,7 +22,10 @@ from tests.tools.selection import (
 )
 from tests.tools.tiers import FileMarks, Tier
 
-QUICK = {"lint", "format", "types", "contracts", "docs", "unit", "unit/subsystems", "gui", "gui/subsystems", "x11"}
+QUICK = {
+    *("lint", "format", "types", "contracts", "docs", "python-3.14"),
+    *("unit", "unit/subsystems", "gui", "gui/subsystems", "x11"),
+}
 MAX_DEFAULT_LAB_PARTS = 22
 COLLECT = """
 import json, pathlib, sys, pytest
