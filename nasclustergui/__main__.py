@@ -73,11 +73,16 @@ def _requested_status(exit_request: SystemExit) -> int:
 
 
 def _parse_arguments(args: Sequence[str]) -> Namespace:
-    from nasclustergui.cli.arguments import build_parser, expand_recording_argument, language_option
+    from nasclustergui.cli.arguments import (
+        build_parser,
+        expand_recording_argument,
+        language_option,
+        update_exported_command,
+    )
     from nasclustergui.console.parser import arguments_before_double_dash
     from nasclustergui.core.i18n import set_language
 
-    args = expand_recording_argument(args)
+    args = update_exported_command(expand_recording_argument(args))
     set_language(language_option(args))
     return build_parser("--json" in arguments_before_double_dash(args), args).parse_args(args)
 

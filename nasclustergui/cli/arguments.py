@@ -11,7 +11,6 @@ from nasclustergui.console.commands import (
     add_common_options,
     add_global_options,
     add_positional_words,
-    add_subcommand,
     non_negative_int,
     non_negative_seconds,
 )
@@ -20,6 +19,13 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.settings import THEMES
 from nasclustergui.recording import DEMO_RECORDING_NAME, OPTIONAL_PARTS, RECORDING_SUFFIX
 from nasclustergui.registry import registry_entries
+
+# The commands that earlier releases wrote into exported scripts under another name. Each key ends with the first
+# option that those scripts pass.
+_EXPORTED_COMMANDS: dict[tuple[str, ...], tuple[str, ...]] = {
+    ("consul", "checks", "--failing"): ("consul", "check", "list", "--failing"),
+    ("etcd", "del-prefix", "--cluster"): ("etcd", "delete-prefix", "--cluster"),
+}
 
 
 def language_option(argv: Sequence[str]) -> str | None:
@@ -33,6 +39,12 @@ def language_option(argv: Sequence[str]) -> str | None:
 def expand_recording_argument(argv: Sequence[str]) -> Sequence[str]:
     """Treat a recording file as first argument, as passed by a double click, like `--recording FILE`."""
     return ("--recording", *argv) if argv and argv[0].lower().endswith(RECORDING_SUFFIX) else argv
+
+
+def update_exported_command(argv: Sequence[str]) -> Sequence[str]:
+    """Give a line from an earlier release's exported script the command's current name."""
+    start = tuple(argv[:3])
+    return (*_EXPORTED_COMMANDS.get(start, start), *argv[3:])
 
 
 def build_parser(json: bool = False, argv: Container[str] | None = None) -> CommandParser:
@@ -126,7 +138,7 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> Comm
         for action in parser._actions
         for option in action.option_strings
     }
-    for subparser in set(commands.choices.values()):
+    for subparser in commands.choices.values():
         _allow_global_options(subparser, global_options)
     parser.command_sections = _command_sections()
     parser.build_complete_parser = build_parser
@@ -171,7 +183,7 @@ def _allow_global_options(parser: CommandParser, global_options: Mapping[str, st
     parser.leading_options = global_options
     if parser.commands is not None:
         add_global_options(parser)
-        for subparser in set(parser.commands.choices.values()):
+        for subparser in parser.commands.choices.values():
             _allow_global_options(subparser, global_options)
 
 
@@ -312,7 +324,6 @@ def _add_incident_arguments(parser: argparse.ArgumentParser) -> None:
     without_help = _("leave out this part; may be repeated")
     parser.add_argument("--without", action="append", choices=OPTIONAL_PARTS, default=[], help=without_help)
     parser.add_argument("--anonymize", action="store_true", help=_("anonymize names and addresses"))
-    parser.add_argument("--other-names", dest="anonymize", action="store_true", help=argparse.SUPPRESS)  # earlier name
     replace_help = _("also replace this word, such as a customer's name; may be repeated")
     parser.add_argument("--replace", action="append", metavar="WORD", default=[], help=replace_help)
     parser.set_defaults(handler="nasclustergui.cluster.incident.cli:export_bundle")
@@ -322,7 +333,8 @@ def _add_incident_arguments(parser: argparse.ArgumentParser) -> None:
 def _add_audit_commands(parser: argparse.ArgumentParser) -> None:
     subcommands = parser.add_subparsers(dest="operation", required=True, metavar="COMMAND")
     verify = subcommands.add_parser("verify", help=_("check that no line has been altered"))
-    entries = add_subcommand(subcommands, "list", _("show the newest entries"), aliases=("show",))
+    text = _("show the newest entries")
+    entries = subcommands.add_parser("list", help=text, description=text)
     entries.add_argument("-n", "--number", type=int, default=20, metavar="N", help=_("number of entries (default: 20)"))
     for action in (verify, entries):
         action.add_argument("--file", default="", help=_("read this file instead of the current user's audit log"))

@@ -33,7 +33,7 @@ def complete_and_exit() -> None:
 
 
 def _prepare(parser: CommandParser) -> None:
-    """Remove the earlier names of commands, and mark the arguments that are paths, profiles or keywords."""
+    """Remove the hidden commands, and mark the arguments that are paths, profiles or keywords."""
     for action in parser._actions:
         placeholder = str(action.metavar or action.dest.upper())
         if placeholder in ("FILE", "FOLDER") or placeholder.endswith("_FILE"):

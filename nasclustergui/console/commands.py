@@ -2,7 +2,7 @@
 
 import argparse
 import math
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from typing import Any
 
@@ -137,16 +137,15 @@ class CommandGroup:
         positionals: Mapping[str, str] = {},
         *,
         runs_plan: bool = False,
-        aliases: Sequence[str] = (),
         hidden: bool = False,
     ) -> argparse.ArgumentParser:
         """Add a subcommand, such as `etcd get`.
 
         `handler` is "module:function" within the package, and is called with (session, options). `positionals` maps the
-        names of the required positional arguments to their help texts. `aliases` are earlier names of the command: they
-        keep working, but are not listed. Neither is a `hidden` command. `runs_plan` marks a command that runs a plan.
+        names of the required positional arguments to their help texts. `runs_plan` marks a command that runs a plan. A
+        `hidden` command is for the application's own use, and is not listed.
         """
-        parser = add_subcommand(self._parsers, name, help_text, aliases=aliases, hidden=hidden)
+        parser = _add_subcommand(self._parsers, name, help_text, hidden=hidden)
         self._add_common_options(parser, runs_plan)
         parser.set_defaults(handler=f"{self._package}.{handler}")
         for option, option_help in positionals.items():
@@ -162,36 +161,20 @@ class CommandGroup:
         positionals: Mapping[str, str] = {},
         *,
         runs_plan: bool = False,
-        aliases: Sequence[str] = (),
-        hidden: bool = False,
         group_help: str = "",
-        group_aliases: Sequence[str] = (),
-        moved_from: str = "",
     ) -> argparse.ArgumentParser:
-        """Add a nested subcommand, such as `etcd member add`.
-
-        `group_help` and `group_aliases` are used with the first command of the group. `moved_from` is an earlier name
-        outside the group, such as "members" for `member list`. Its handler must not depend on the group's name.
-        """
-        commands = self.subgroup(group, group_help, aliases=group_aliases)
-        parser = commands.add_command(
-            name, help_text, handler, positionals, runs_plan=runs_plan, aliases=aliases, hidden=hidden
-        )
-        if moved_from:
-            self._parsers.choices[moved_from] = parser
-        return parser
+        """Add a nested subcommand, such as `etcd member add`. `group_help` is used with the group's first command."""
+        return self.subgroup(group, group_help).add_command(name, help_text, handler, positionals, runs_plan=runs_plan)
 
     def add_list_command(
-        self, group: str, help_text: str, handler: str, *, plural: str, group_help: str = ""
+        self, group: str, help_text: str, handler: str, *, group_help: str = "", listing: str = ""
     ) -> argparse.ArgumentParser:
-        """Add `GROUP list`, which can also be typed as the `plural` alone. The handler finds that in `options.listing`.
+        """Add `GROUP list`. A handler that serves several groups tells them apart by `options.listing`.
 
         Without `group_help`, the group is described by `help_text`.
         """
-        parser = self.add_nested_command(
-            group, "list", help_text, handler, group_help=group_help or help_text, moved_from=plural
-        )
-        parser.set_defaults(listing=plural)
+        parser = self.add_nested_command(group, "list", help_text, handler, group_help=group_help or help_text)
+        parser.set_defaults(listing=listing)
         return parser
 
     def add_show_command(self, help_text: str, list_handler: str, metavar: str = "NAME") -> argparse.ArgumentParser:
@@ -200,15 +183,13 @@ class CommandGroup:
         parser.add_argument("shown_name", metavar=metavar, help=_("the name, as shown by “list”"))
         return parser
 
-    def subgroup(
-        self, name: str, help_text: str = "", *, aliases: Sequence[str] = (), default_handler: str = ""
-    ) -> CommandGroup:
-        """Return a group of nested commands, such as `etcd member`. The first call adds it, with help and aliases.
+    def subgroup(self, name: str, help_text: str = "", *, default_handler: str = "") -> CommandGroup:
+        """Return a group of nested commands, such as `etcd member`. The first call adds it, with its help text.
 
         With a `default_handler`, the group's name is also a command that changes nothing.
         """
         if name not in self._groups:
-            parser = add_subcommand(self._parsers, name, help_text, aliases=aliases)
+            parser = _add_subcommand(self._parsers, name, help_text)
             if default_handler:
                 parser.add_argument("--json", action="store_true", help=_("print the result as JSON"))
                 parser.set_defaults(handler=f"{self._package}.{default_handler}")
@@ -221,19 +202,13 @@ class CommandGroup:
         return CommandGroup(self._parsers, package, self._add_common_options)
 
 
-def add_subcommand(
-    subparsers: Any, name: str, text: str, *, aliases: Sequence[str] = (), hidden: bool = False
-) -> argparse.ArgumentParser:
-    """Add a parser to argparse's subparsers object. Handlers see `name` even if an alias was typed."""
+def _add_subcommand(subparsers: Any, name: str, text: str, *, hidden: bool = False) -> argparse.ArgumentParser:
+    """Add a parser to argparse's subparsers object."""
     listing = {} if hidden else {"help": text}
     parser: argparse.ArgumentParser = subparsers.add_parser(name, description=text, **listing)
-    parser.set_defaults(**{subparsers.dest: name})
-    # argparse's own `aliases` would appear in the help.
-    for alias in aliases:
-        subparsers.choices[alias] = parser
     return parser
 
 
 def listed_commands(subparsers: Any) -> dict[str, Any]:
-    """Return the parsers in argparse's subparsers object by name, without aliases and hidden commands."""
+    """Return the parsers in argparse's subparsers object by name, without hidden commands."""
     return {entry.dest: subparsers.choices[entry.dest] for entry in subparsers._choices_actions}

@@ -19,10 +19,8 @@ from nasclustergui.core.plan import Plan
 # Commands whose goal is that the named object no longer exists.
 _REMOVAL_COMMANDS = frozenset(
     {
-        "del",
         "delete",
         "deregister",
-        "destroy-session",
         "detach",
         "force-leave",
         "remove",

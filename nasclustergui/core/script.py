@@ -3,6 +3,7 @@
 import shlex
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
+from itertools import takewhile
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
@@ -199,7 +200,8 @@ def _local_line(command: Command, profile: Profile) -> str:
     """Format a command that runs on this workstation."""
     # Name the cluster, or the script could act on another workstation's default cluster.
     if command.argv[0] == "nasclustergui":
-        return f"{command} --cluster {shlex.quote(profile.name)}"
+        names_cluster = "--cluster" in takewhile(lambda word: word != "--", command.argv)
+        return str(command) if names_cluster else f"{command} --cluster {shlex.quote(profile.name)}"
     return f"ETCDCTL_API=3 {command}"
 
 

@@ -106,7 +106,7 @@ def time_commands(office: Office, source: Path) -> dict[str, float]:
     password = f"--password-file={office.secret_file(SMB_PASSWORD)}"
     lines = {
         "Password reset": f"share user passwd {SMB_USER} {password} --yes",
-        "New user": f"share user add new{{number}} {password} --yes",
+        "New user": f"share user create new{{number}} {password} --yes",
         "New share": f"share create new{{number}} {VOLUME} --user=@sales --yes",
         "status": "status",
     }

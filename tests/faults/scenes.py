@@ -185,8 +185,8 @@ class SharesScene(Scene):
         self._configure(f"share setup --volume {shares.VOLUME} --address {','.join(shares.FLOATING_ADDRESSES)}")
         self._shorten_ping_timeout()
         self.lab.sh(1, ALLOW_LAB_MACHINES)
-        self._configure("share group add sales")
-        add_user = f"share user add {shares.SMB_USER} --group sales --password-file /dev/stdin"
+        self._configure("share group create sales")
+        add_user = f"share user create {shares.SMB_USER} --group sales --password-file /dev/stdin"
         self._configure(add_user, text=f"{shares.SMB_PASSWORD}\n")
         self._configure(f"share create {shares.SHARE} {shares.VOLUME} --user @sales")
         self._configure("share nfs setup")

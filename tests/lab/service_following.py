@@ -95,7 +95,7 @@ class FollowingScenarios:
         lab.sh(2, WEB_SERVER.format(port=9000))
         command(lab, "services register site --id spare --port 9000 --node node2 --interval 3 --yes")
         wait_for_servers(lab, "node1:8080", "node2:8080", "node2:9000")
-        command(lab, "balancer change web --timeout client=31s --yes")
+        command(lab, "balancer set web --timeout client=31s --yes")
         command(lab, "balancer confirm --yes")
         wait_for_servers(lab, "node1:8080", "node2:8080", "node2:9000")
         with App.on(lab) as app:

@@ -26,7 +26,7 @@ def workstation(cluster: Lab, tmp_path_factory: pytest.TempPathFactory) -> Works
     password = workstation.folder / "password"
     password.touch(0o600)
     password.write_text(SMB_PASSWORD)
-    apply(workstation, "share", "user", "add", SMB_USER, "--password-file", str(password))
+    apply(workstation, "share", "user", "create", SMB_USER, "--password-file", str(password))
     apply(workstation, "share", "create", SHARE, "data")
     add_nut_source(cluster)
     cluster.sh(2, "mkdir -p /etc/nut && echo 'ups.status: OL' >/etc/nut/lab.dev")

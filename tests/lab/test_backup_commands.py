@@ -50,7 +50,7 @@ def test_disk_of_a_brick_is_an_unsafe_target(cluster: Lab) -> None:
 def test_edit_repair_delete_and_attach(cluster: Lab) -> None:
     create(cluster, "rest", rest_options(cluster, "a"))
     run_json(cluster, "backup run rest --yes")
-    refused = run_json(cluster, f"backup edit rest {password_option(cluster, 'mistyped')} --yes", status=Exit.FAILED)
+    refused = run_json(cluster, f"backup set rest {password_option(cluster, 'mistyped')} --yes", status=Exit.FAILED)
     assert "password is wrong" in refused["error"]
     assert job_problems(cluster, "rest") == []
     assert_sheet_restores(cluster, "rest")
@@ -61,7 +61,7 @@ def test_edit_repair_delete_and_attach(cluster: Lab) -> None:
     run_json(cluster, "backup install --yes")
     run_json(cluster, "backup repair rest --yes")
     assert job_problems(cluster, "rest") == []
-    run_json(cluster, "backup edit rest --node=node2 --drill-schedule=off --yes")
+    run_json(cluster, "backup set rest --node=node2 --drill-schedule=off --yes")
     assert job_problems(cluster, "rest") == []
 
     run_json(cluster, "backup delete rest --yes --confirm=rest")

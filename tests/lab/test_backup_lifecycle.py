@@ -27,7 +27,7 @@ def assert_job_is_on(workstation: Workstation, *nodes: str) -> None:
 
 def shut_down_during_a_run(lab: Lab, workstation: Workstation) -> None:
     """The run ends without a lock or a failure, and continues after the start."""
-    change(workstation, "backup", "edit", "nightly", "--limit-upload=5")
+    change(workstation, "backup", "set", "nightly", "--limit-upload=5")
     lab.sh(2, "systemctl start nascluster-backup-now@nightly")
     assert wait_until(lambda: '"reading"' in lab.sh(2, "nascluster-backup status").stdout, WAIT_SECONDS, pause=1)
     change(workstation, "cluster", "shutdown")
@@ -39,7 +39,7 @@ def shut_down_during_a_run(lab: Lab, workstation: Workstation) -> None:
     change(workstation, "cluster", "start")
     assert_job_is_on(workstation, "node1", "node2", "node3")
     assert change(workstation, "backup", "cancel", "nightly")["steps"]
-    change(workstation, "backup", "edit", "nightly", "--limit-upload=0")
+    change(workstation, "backup", "set", "nightly", "--limit-upload=0")
 
 
 def test_job_follows_its_nodes(cluster: Lab, tmp_path: Path) -> None:

@@ -25,7 +25,7 @@ def schedule_soon(lab: Lab) -> float:
     while True:
         due = 60 * math.ceil((time.time() + lead_seconds) / 60)
         local_time = lab.exec(1, "date", f"--date=@{due}", "+%H:%M").stdout.strip()
-        run_json(lab, f"backup edit usb --schedule={local_time} --yes")
+        run_json(lab, f"backup set usb --schedule={local_time} --yes")
         if time.time() < due:
             return due
         assert wait_until(lambda: not run_json(lab, "backup show usb")["running"], WAIT_SECONDS, pause=5)

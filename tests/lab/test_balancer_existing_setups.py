@@ -208,11 +208,11 @@ def test_expired_certificate_is_reported_in_plan_and_as_problem(cluster: Lab, se
     )
     for node in (1, 2):
         cluster.sh(node, make)
-    done = run_cli(cluster, "balancer", "change", "shop", "--certificate", "/etc/ssl/shop.pem", "--yes")
+    done = run_cli(cluster, "balancer", "set", "shop", "--certificate", "/etc/ssl/shop.pem", "--yes")
     assert done.returncode == Exit.OK, done.stderr
     assert "Certificate /etc/ssl/shop.pem expired" in done.stdout + done.stderr
     assert health.problems(read_state(session))[0].title.startswith("Certificate /etc/ssl/shop.pem expired")
-    listed = json.loads(run_cli(cluster, "balancer", "certificates", "--json").stdout)
+    listed = json.loads(run_cli(cluster, "balancer", "certificate", "list", "--json").stdout)
     assert [(entry["node"], entry["subject"]) for entry in listed] == [("node1", "/CN=shop"), ("node2", "/CN=shop")]
 
 
@@ -233,5 +233,5 @@ def test_stop_start_and_config_commands(cluster: Lab, tmp_path) -> None:
     assert run_cli(cluster, "balancer", "config", "check", str(file)).returncode == Exit.OK
     assert "nascluster" not in cluster.exec(1, "ls", "/etc/haproxy").stdout
     assert run_cli(cluster, "balancer", "config", "apply", str(file), "--yes").returncode == Exit.OK
-    frontends = json.loads(run_cli(cluster, "balancer", "frontends", "--json").stdout)
+    frontends = json.loads(run_cli(cluster, "balancer", "frontend", "list", "--json").stdout)
     assert [(frontend["name"], frontend["status"]) for frontend in frontends] == [("shop", "OPEN"), ("moved", "OPEN")]

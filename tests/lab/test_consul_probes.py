@@ -95,7 +95,7 @@ def test_unchecked_instance_counts_only_if_its_port_is_open(cluster: Lab, run: C
     api(cluster.spec, 1).put("/agent/service/register", {"Name": "wiki", "Port": 22, "Check": check})
     api(cluster.spec, 2).put("/agent/service/register", {"Name": "wiki", "Port": 81})
     try:
-        assert "Not checked" in run("consul services wiki")
+        assert "Not checked" in run("consul service list wiki")
         assert "Only unchecked instances of wiki" in run("node may-reboot node1", Exit.FAILED)
         api(cluster.spec, 2).put("/agent/service/register", {"Name": "wiki", "Port": 22})
         run("node may-reboot node1")

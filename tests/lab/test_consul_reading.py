@@ -75,21 +75,21 @@ def enter_token(window: FullWindow, token: str) -> None:
 
 def test_commands_list_the_datacenter(cluster: Lab) -> None:
     run = CommandLine(cluster)
-    members = run.data("consul members")["members"]
+    members = run.data("consul member list")["members"]
     assert [(member["profile_node"], member["is_server"]) for member in members[2:]] == [
         ("node3", True),
         ("node4", False),
     ]
-    assert run("consul services SSH").count("Passing") == 3
+    assert run("consul service list SSH").count("Passing") == 3
     api(cluster.spec, 4).put("/agent/check/update/heal", {"Status": "passing", "Output": "9 files"})
-    assert "9 files" in run("consul checks web")
-    assert run.data("consul sessions")["sessions"][0]["locks"] == ["locks/backup"]
-    assert "There is no datacenter" in run("consul servers --datacenter dc9", Exit.INVALID)
+    assert "9 files" in run("consul check list web")
+    assert run.data("consul session list")["sessions"][0]["locks"] == ["locks/backup"]
+    assert "There is no datacenter" in run("consul server list --datacenter dc9", Exit.INVALID)
 
 
 def test_empty_list_without_a_token_is_an_error(cluster: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv(TOKEN_VARIABLE)
-    assert "No ACL token was given" in CommandLine(cluster)("consul checks --failing", Exit.FAILED)
+    assert "No ACL token was given" in CommandLine(cluster)("consul check list --failing", Exit.FAILED)
 
 
 def test_authority_may_be_a_directory(cluster: Lab) -> None:

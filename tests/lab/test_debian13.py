@@ -54,7 +54,7 @@ def test_etcd_stores_a_key_and_moves_its_leader(cluster: Lab) -> None:
 
 def test_balancer_is_created_and_serves(cluster: Lab) -> None:
     run(cluster, f"balancer create dav --bind :8090 --server node2={cluster.address(2)}:8080 --yes")
-    run(cluster, "balancer keep --yes")
+    run(cluster, "balancer confirm --yes")
     assert cluster.exec(3, "curl", "--silent", f"{cluster.address(1)}:8090").stdout == "node2\n"
 
 
@@ -85,6 +85,6 @@ def test_logs_are_read_and_collected(cluster: Lab) -> None:
 
 def test_scaling_engine_raises_a_service_to_its_minimum(cluster: Lab) -> None:
     cluster.exec(1, "docker", "service", "create", "--detach", "--name=shop", "--limit-cpu=0.1", "web:1")
-    run(cluster, "scaling install node1 --yes")
+    run(cluster, "scaling engine install node1 --yes")
     run(cluster, "scaling set shop --minimum 2 --maximum 3 --mode scale --yes")
     assert wait_until(lambda: replicas(cluster, "shop") == 2, WAIT_SECONDS, pause=1), run(cluster, "scaling list")

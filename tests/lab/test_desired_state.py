@@ -43,7 +43,7 @@ def set_up(office: Office) -> None:
     lab = office.lab
     office.change("monitoring setup node1")
     office.change(f"monitoring receiver set --hook {start_mock_chat_services(lab, WEBHOOK_NODE)}/hook/s3cr3t")
-    office.change("monitoring rule change probe-failed --for 0s")
+    office.change("monitoring rule set probe-failed --for 0s")
     office.change("logs collect node1")
     office.change("gluster guard install")
     office.change("gluster peer boot-guard")

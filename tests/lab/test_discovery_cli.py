@@ -45,7 +45,7 @@ def _volume_and_virtual_ip(cluster: Lab) -> None:
     bricks = [f"store{n}:/bricks/d1/data" for n in (1, 2, 3)]
     cluster.exec(1, "gluster", "--mode=script", "volume", "create", "data", "replica", "3", *bricks)
     cluster.exec(1, "gluster", "--mode=script", "volume", "start", "data")
-    arguments = ("balancer", "address", "set", "front", "10.77.0.100/24", "node1", "node2", "--yes")
+    arguments = ("balancer", "vip", "set", "front", "10.77.0.100/24", "node1", "node2", "--yes")
     status, answer = run_cli(cluster, *arguments, profile=cluster.profile_path)
     assert status == 0, answer
 
@@ -76,7 +76,7 @@ def test_profile_discovered_from_one_address_is_healthy_and_gets_go(cluster: Lab
 
 
 def test_volume_info_without_a_name_shows_all_volumes(cluster: Lab) -> None:
-    status, volumes = run_cli(cluster, "gluster", "volume", "info", profile=cluster.profile_path)
+    status, volumes = run_cli(cluster, "gluster", "volume", "show", profile=cluster.profile_path)
     assert (status, [volume["name"] for volume in volumes]) == (0, ["data"])
     assert volumes[0]["options"]
 

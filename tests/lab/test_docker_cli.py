@@ -53,7 +53,7 @@ def test_service_and_node_commands(docker: DockerCli) -> None:
     assert "No such image: none:1" in docker("service create lost --image none:1 --yes", Exit.FAILED)
     assert {each["name"]: each["running"] for each in docker.data("service list")} == {"web": 2, "lost": 0}
     assert "There is no service “nobody”" in docker("service scale nobody 3 --yes", Exit.INVALID)
-    assert "was not confirmed" in docker("service remove lost", Exit.REFUSED)
+    assert "was not confirmed" in docker("service delete lost", Exit.REFUSED)
     docker("node drain node2 --yes")
     assert [(each["availability"], each["tasks"]) for each in docker.data("node list")][1] == ("drain", 0)
     assert "| web 1 serves port 80" in docker("logs web")
@@ -67,7 +67,7 @@ def test_stack_commands(docker: DockerCli, tmp_path: Path) -> None:
     docker(f"stack deploy {file} shop --var TAG=1 --yes")
     assert docker(f"stack diff {file} shop --var TAG=1") == "There are no differences.\n"
     assert [each["name"] for each in docker.data("secret list")] == ["shop_key"]
-    docker("stack remove shop --yes --confirm shop")
+    docker("stack delete shop --yes --confirm shop")
     assert docker("stack list") == "No entries.\n"
 
 

@@ -20,7 +20,7 @@ def nas(cluster: Lab) -> CommandLine:
 def test_stopping_rm_container_requires_confirmation(cluster: Lab, nas: CommandLine) -> None:
     cluster.sh(1, "docker run -d --rm --name wiki -v /pages web:1 && docker exec wiki sh -c 'echo kept > /pages/home'")
     assert "anonymous volumes is lost: /pages" in nas("docker container convert node1/wiki --yes", Exit.INVALID)
-    for verb in ("stop", "remove"):
+    for verb in ("stop", "delete"):
         assert "--confirm wiki" in nas(f"docker container {verb} node1/wiki --yes", Exit.REFUSED)
         plan = nas(f"docker container {verb} node1/wiki --dry-run")
         assert "anonymous volumes is lost: /pages" in plan
@@ -57,5 +57,5 @@ def test_converted_container_keeps_its_settings(cluster: Lab, nas: CommandLine) 
 def test_removing_service_with_anonymous_volume_needs_confirmation(nas: CommandLine) -> None:
     nas("docker service create cache --image web:1 --mount type=volume,target=/db --update-monitor 1s --yes")
     assert "cache loses its data in /db" in nas("docker service restart cache --dry-run")
-    assert "--confirm cache" in nas("docker service remove cache --yes", Exit.REFUSED)
-    nas("docker service remove cache --yes --confirm cache")
+    assert "--confirm cache" in nas("docker service delete cache --yes", Exit.REFUSED)
+    nas("docker service delete cache --yes --confirm cache")

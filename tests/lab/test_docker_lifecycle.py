@@ -53,7 +53,7 @@ def task_nodes(cluster: Lab) -> list[str]:
 
 def test_node_joins_drains_and_leaves(cluster: Lab, profile: Path) -> None:
     assert "node4" not in availabilities(cluster)
-    run_cli(cluster, profile, "install", "node1", about="scaling")
+    run_cli(cluster, profile, "engine", "install", "node1", about="scaling")
     run_cli(cluster, profile, "join", "node4")
     assert availabilities(cluster)["node4"] == "Active"
     cluster.exec(4, "systemctl", "is-active", "nascluster-scaling")

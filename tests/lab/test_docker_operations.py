@@ -61,7 +61,7 @@ def test_private_image_is_deployed_and_pulled_again(cluster: Lab, nas: CommandLi
     assert "docker login" in audit_file().read_text()
     assert PASSWORD not in audit_file().read_text()
 
-    nas(f"docker service update site --image {REGISTRY}/site:stable --yes")
+    nas(f"docker service set site --image {REGISTRY}/site:stable --yes")
     assert served_version(cluster, "site") == "2"
     push(cluster, "web:1")
     nas("docker service pull site --yes")
@@ -78,7 +78,7 @@ def test_private_image_is_deployed_and_pulled_again(cluster: Lab, nas: CommandLi
 def test_new_port_replaces_tasks_as_plan_predicts(cluster: Lab, nas: CommandLine) -> None:
     nas("docker service create portal --image web:1 --update-monitor 1s --yes")
     before = cluster.sh(1, "docker ps -q --filter name=portal.1").stdout
-    change = "docker service update portal --publish published=8085,target=80,mode=host"
+    change = "docker service set portal --publish published=8085,target=80,mode=host"
     assert "portal is briefly unavailable" in nas(f"{change} --dry-run")
     nas(f"{change} --yes")
     assert cluster.sh(1, "docker ps -q --filter name=portal.1").stdout not in ("", before)
@@ -86,8 +86,8 @@ def test_new_port_replaces_tasks_as_plan_predicts(cluster: Lab, nas: CommandLine
 
 def test_job_is_done_only_when_current_run_completes(nas: CommandLine) -> None:
     nas("docker service create nightly --image web:1 --mode replicated-job --args true --yes")
-    assert "code 7" in nas("""docker service update nightly --args "sh -c 'exit 7'" --yes""", Exit.FAILED)
-    nas("docker service update nightly --args 'echo mended' --yes")
+    assert "code 7" in nas("""docker service set nightly --args "sh -c 'exit 7'" --yes""", Exit.FAILED)
+    nas("docker service set nightly --args 'echo mended' --yes")
     job = next(each for each in nas.data("docker service list") if each["name"] == "nightly")
     assert (job["completed"], job["error"]) == (1, "")
 
@@ -109,7 +109,7 @@ def test_container_that_exits_at_once_fails_postcondition(cluster: Lab, nas: Com
 
 def test_token_in_arguments_is_never_shown(cluster: Lab, nas: CommandLine) -> None:
     printed = nas("docker service create tunnel --image web:1 --args 'run --token Zq81xLm' --replicas 0 --yes --json")
-    printed += nas("docker service update tunnel --args 'run --token Bv27kPw' --yes --json")
+    printed += nas("docker service set tunnel --args 'run --token Bv27kPw' --yes --json")
     printed += nas("docker service show tunnel") + nas("docker service show tunnel --json")
     assert "Bv27kPw" in cluster.sh(1, "docker service inspect tunnel").stdout
     assert "--token ***" in printed

@@ -42,7 +42,7 @@ def test_redeploy_restores_manually_changed_image(cluster: Lab, tmp_path: Path) 
     assert "not saved: PW" in run_stack_command(cluster, "redeploy", "wiki", "--yes", status=Exit.INVALID)
     run_stack_command(cluster, "redeploy", "wiki", "--var", "PW=hunter2", "--yes")
     assert container_spec(cluster, "wiki_app")["Image"] == deployed["Image"]
-    run_stack_command(cluster, "remove", "wiki", "--yes")
+    run_stack_command(cluster, "delete", "wiki", "--yes")
 
 
 @pytest.mark.long
@@ -62,7 +62,7 @@ def test_pull_resolves_tag_again(cluster: Lab, tmp_path: Path) -> None:
     run_stack_command(cluster, "deploy", file, "site", "--pull", "--yes")
     assert container_spec(cluster, "site_app")["Image"] != first
     run_stack_command(cluster, "deploy", file, "site", "--pull", "--yes")
-    run_stack_command(cluster, "remove", "site", "--yes")
+    run_stack_command(cluster, "delete", "site", "--yes")
 
 
 @pytest.mark.long
@@ -78,7 +78,7 @@ def test_newer_keys_depend_on_docker_version(cluster: Lab, tmp_path: Path) -> No
     file.write_text("services: {job: {image: 'web:1', entrypoint: 'sh -c true', deploy: {mode: replicated-job}}}")
     run_stack_command(cluster, "deploy", file, "new", "--prune", "--yes", status=Exit.OK if is_new else Exit.INVALID)
     run_stack_command(cluster, "diff", file, "new", status=Exit.OK if is_new else Exit.INVALID)
-    run_stack_command(cluster, "remove", "new", "--yes")
+    run_stack_command(cluster, "delete", "new", "--yes")
 
 
 def test_stack_deployed_by_docker_is_compared_with_its_files(cluster: Lab, tmp_path: Path) -> None:
@@ -107,4 +107,4 @@ networks: {default: {ipam: {config: [{subnet: 10.44.0.0/24}]}, labels: [zone=a]}
     changes = json.loads(run_stack_command(cluster, "diff", file, "old", "--json", status=Exit.FAILED))
     assert [change["service"] for change in changes] == ["network old_default", "secret old_key", "config old_site"]
     assert "new name" in run_stack_command(cluster, "deploy", file, "old", "--yes", status=Exit.INVALID)
-    run_stack_command(cluster, "remove", "old", "--yes", "--confirm", "old")
+    run_stack_command(cluster, "delete", "old", "--yes", "--confirm", "old")

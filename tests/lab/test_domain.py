@@ -75,7 +75,7 @@ def assert_status_reports(lab: Lab, text: str) -> None:
 def test_join(cluster: Lab, controller: DomainController) -> None:
     controller.samba_tool("ou", "add", "OU=File Servers")
     output = run_app(cluster, *JOIN, *controller.login_options(), "--ou=File Servers", "--id-range=2000000-2999999")
-    audit_log = run_app(cluster, "audit", "show", "--json")
+    audit_log = run_app(cluster, "audit", "list", "--json")
     assert "Join the domain" in audit_log
     assert "%Admin" not in output + audit_log
     assert "CN=NAS,OU=File Servers" in controller.samba_tool("computer", "list", "--full-dn")

@@ -116,7 +116,7 @@ def test_only_shares_in_the_backup_are_protected(cluster: Lab, disk: dict, app: 
     for name, directory in {"deep": "a/b/c/d/e", "again": "again", "moved": "up/moved", "tmp": "tmp"}.items():
         create_share(name, directory)
     create_share("images", "images", file="a.iso")
-    run_app(cluster, "backup", "edit", "usb", "--exclude=/tmp", "--exclude=*.iso", "--drill-files=1", "--yes")
+    run_app(cluster, "backup", "set", "usb", "--exclude=/tmp", "--exclude=*.iso", "--drill-files=1", "--yes")
     run_app(cluster, "backup", "run", "usb", "--yes")
     create_share("later", "later")
     create_share("inner", "a/b")

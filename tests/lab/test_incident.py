@@ -26,7 +26,7 @@ def test_incident_bundle_without_prior_recording(cluster: Lab, tmp_path: Path) -
     login = cluster.sh(1, "sed -En 's/^(username|password)=//p' /var/lib/glusterd/vols/data/info").stdout.split()
     cluster.sh(1, "echo login user=nas password=hunter2hunter2 port=25 | systemd-cat -t backup")
     target = tmp_path / "sent.nasrec"
-    arguments = ("incident", str(target), "--other-names", "--json", "--cluster", str(cluster.profile_path))
+    arguments = ("incident", str(target), "--anonymize", "--json", "--cluster", str(cluster.profile_path))
     done = cluster.hub(sys.executable, "-m", "nasclustergui", *arguments, timeout=120)
     result = json.loads(done.stdout)
     assert result["missing"] == []

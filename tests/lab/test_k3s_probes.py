@@ -138,7 +138,7 @@ def test_quota_that_is_only_used_up_allows_the_drain(cluster: Lab) -> None:
 @pytest.mark.long
 def test_failing_liveness_probe_and_missed_schedule_are_named(cluster: Lab) -> None:
     def are_named() -> bool:
-        workloads = {item["name"]: item for item in CommandLine(cluster).data("k3s workloads")}
+        workloads = {item["name"]: item for item in CommandLine(cluster).data("k3s workload list")}
         has_cause = "Liveness probe failed" in workloads["impatient"]["explanation"]
         return has_cause and workloads["endless"]["status"] == "overdue"
 

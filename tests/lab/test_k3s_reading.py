@@ -185,10 +185,10 @@ def test_api_server_has_the_metrics_of_the_dashboard(cluster: Lab) -> None:
 @pytest.mark.long
 def test_reading_commands(cluster: Lab) -> None:
     nas = CommandLine(cluster)
-    nodes = [(node["profile_node"], node["is_server"], node["status"]) for node in nas.data("k3s nodes")]
+    nodes = [(node["profile_node"], node["is_server"], node["status"]) for node in nas.data("k3s node list")]
     assert nodes == [("node1", True, "ready"), ("node2", False, "ready")]
-    assert "Insufficient memory" in nas("k3s pods -n faulty")
-    assert "does not exist" in nas("k3s workloads -n ofice", Exit.INVALID)
+    assert "Insufficient memory" in nas("k3s pod list -n faulty")
+    assert "does not exist" in nas("k3s workload list -n ofice", Exit.INVALID)
     assert "matches several objects" in nas("k3s show portal", Exit.INVALID)
     shown = nas("k3s show secret/database --json") + nas("k3s show deploy/crashing")
     assert not any(value in shown for value in SECRET_VALUES)
@@ -260,7 +260,7 @@ def test_page_is_stale_while_the_api_server_is_down_and_recovers(app: App, page:
         assert any(cell.stale for cell in page.table.tree.current_row().cells)
         assert not page.apply_button.isEnabled()
         assert "k3s/read" in [problem.key for problem in find_problems(app.controller.state)]
-        assert "Nothing is listening" in CommandLine(cluster)("k3s pods", Exit.UNREACHABLE)
+        assert "Nothing is listening" in CommandLine(cluster)("k3s pod list", Exit.UNREACHABLE)
     finally:
         cluster.exec(1, "systemctl", "start", "k3s", timeout=TIMEOUT)
     kubectl(cluster.spec, "exec", "-n", "office", "database-0", "--", "sh", "-c", "echo back again >/proc/1/fd/1")

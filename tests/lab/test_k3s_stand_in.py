@@ -58,7 +58,7 @@ def test_expired_certificates_of_the_stand_in_are_renewed_without_the_api(cluste
         assert "Restart K3s" in window.wait_alert("The K3s certificates of node2 are valid only until")
     cluster.exec(1, "systemctl", "stop", "k3s")
     reissue(cluster, 1, f"{TLS}/serving-kube-apiserver.crt", days=-1)
-    before = run.data("k3s certificates")["nodes"]
+    before = run.data("k3s certificate list")["nodes"]
     with on_hub(cluster.name), closing(FullWindow(cluster.profile_path)) as window:
         window.wait(
             lambda: window.opener.workspace and "k3s" in window.controller.state.read_errors, "the failed reading"
@@ -72,9 +72,9 @@ def test_expired_certificates_of_the_stand_in_are_renewed_without_the_api(cluste
         jobs = window.opener.workspace.jobs
         window.wait(lambda: jobs.listed_jobs and is_finished(jobs.listed_jobs[0]), "the restarts", 400)
         assert jobs.listed_jobs[0].error is None
-    for old, new in zip(before, run.data("k3s certificates")["nodes"], strict=True):
+    for old, new in zip(before, run.data("k3s certificate list")["nodes"], strict=True):
         assert new["expires_at"] - old["expires_at"] > 300 * 86400
-    assert run.data("k3s renew-certificates --yes --ensure")["changed"] is False
+    assert run.data("k3s certificate renew --yes --ensure")["changed"] is False
 
 
 def test_stand_in_is_installed_beside_etcd_and_haproxy(cluster: Lab, output: Path) -> None:

@@ -92,7 +92,7 @@ def set_up(office: Office) -> None:
     office.workstation.folder.mkdir()
     office.describe(MANAGERS)
     office.workstation.setup("--yes", *office.first_login(*office.members))
-    office.change("share", "user", "add", SMB_USER, office.password_option(SMB_PASSWORD))
+    office.change("share", "user", "create", SMB_USER, office.password_option(SMB_PASSWORD))
     office.change("share", "create", SHARE, VOLUME)
 
 

@@ -40,7 +40,7 @@ def mails(cluster: Lab) -> Iterator[list[bytes]]:
         # As after the application's setup. With the stock timeouts, CTDB may ban a healthy node in the failover.
         cluster.exec(1, "gluster", "volume", "set", VOLUME, *chain(*FAILOVER_OPTIONS.items()))
         nas(cluster, "monitoring", "setup", "node1", "--standby", "node2", "--yes")
-        nas(cluster, "monitoring", "silence", "add", *HOST_LOAD, "--for", "2h", "--reason", "shared host", "--yes")
+        nas(cluster, "monitoring", "silence", "create", *HOST_LOAD, "--for", "2h", "--reason", "shared host", "--yes")
         smtp = ("--server", server, "--sender", "nas@example.org", "--no-tls")
         nas(cluster, "monitoring", "receiver", "set", "--mail", "anna@example.org", *smtp, "--yes")
         answer = ("monitoring", "query", "bottomk(1, nascluster:work_answer) unless on () nascluster:in_doubt")

@@ -21,7 +21,7 @@ def test_blocked_smb_port_reaches_the_webhook(cluster: Lab) -> None:
     base_url = start_mock_chat_services(cluster, 1)
     nas(cluster, "monitoring", "setup", "node3", "--yes")
     nas(cluster, "monitoring", "receiver", "set", "--hook", f"{base_url}/hook/s3cr3t", "--yes")
-    nas(cluster, "monitoring", "rule", "change", "probe-failed", "--for", "0s", "--yes")
+    nas(cluster, "monitoring", "rule", "set", "probe-failed", "--for", "0s", "--yes")
     assert wait_until(lambda: address in query("nascluster_probe_success == 1"), 120, pause=2.0)
     assert "node" not in query("nascluster_probe_success == 0")
     assert not notified_services(cluster, 1, FIRING)

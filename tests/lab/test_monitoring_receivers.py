@@ -54,7 +54,7 @@ def add_receiver(lab: Lab, kind: str, base_url: str, folder: Path) -> str:
             options += [f"--{name}-file", str(folder / name)]
     if kind == "telegram":
         options += ["--to", "-7"]
-    return printed(lab, "monitoring", "receiver", "add", kind, *options, "--yes")
+    return printed(lab, "monitoring", "receiver", "create", kind, *options, "--yes")
 
 
 def test_mock_services_get_alerts_of_their_severity_and_secrets_stay_private(cluster: Lab, tmp_path: Path) -> None:
@@ -66,7 +66,7 @@ def test_mock_services_get_alerts_of_their_severity_and_secrets_stay_private(clu
     smtp = ("--server", SMTP_SERVER, "--sender", "nas@example.org", "--no-tls")
     shown += printed(cluster, "monitoring", "receiver", "set", "--hook", f"{base_url}/hook/s3cr3t", *smtp, "--yes")
     email = ("--type", "email", "--to", "anna@example.org, ben@example.org")
-    nas(cluster, "monitoring", "receiver", "add", "on call", *email, "--yes")
+    nas(cluster, "monitoring", "receiver", "create", "on call", *email, "--yes")
     shown += printed(cluster, "monitoring", "test", "--yes")
     assert wait_until(lambda: set(notified("This is a test")) == {*RECEIVERS, "webhook"}, 60, pause=1.0)
     assert "RCPT TO:<ben@example.org>" in cluster.exec(1, "cat", "/run/mail").stdout
@@ -80,13 +80,13 @@ def test_mock_services_get_alerts_of_their_severity_and_secrets_stay_private(clu
     assert notified("&lt;!here&gt;") == ["slack"]
     assert set(notified("warm")) == {"discord", "slack", "teams", "webhook"}
 
-    shown += printed(cluster, "monitoring", "receivers", "--json")
+    shown += printed(cluster, "monitoring", "receiver", "list", "--json")
     assert "s3cr3t" not in shown
     stored = b"".join(path.read_bytes() for path in data_dir().rglob("*") if path.is_file())
     assert b"Add receiver slack" in stored
     assert b"s3cr3t" not in stored
     exposed = {line.split()[0] for line in cluster.exec(1, *AMTOOL, "config").stdout.splitlines() if "s3cr3t" in line}
-    is_old = "alertmanager 0.25" in printed(cluster, "monitoring", "nodes")
+    is_old = "alertmanager 0.25" in printed(cluster, "monitoring", "node", "list")
     assert exposed == ({"url:"} if is_old else set())  # The manual names this limit of the API of version 0.25
     folders = "/etc/prometheus /etc/systemd /etc/default /var/lib/etcd"
     assert cluster.sh(1, f"grep -rl s3cr3t {folders} | xargs stat -c %U:%a | sort -u").stdout == "prometheus:600\n"

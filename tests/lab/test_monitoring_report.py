@@ -64,6 +64,8 @@ def test_heartbeat_is_called_and_shown_nowhere(cluster: Lab, tmp_path: Path) -> 
     is_raised = wait_until(lambda: "nascluster-heartbeat" in cluster.exec(2, *own_alert).stdout, 150, pause=2.0)
     assert is_raised, cluster.exec(2, *AMTOOL, "alert", "query", "--active", "--inhibited", "--output=json").stdout
     assert "nascluster-heartbeat" in cluster.exec(1, "cat", "/run/called").stdout
-    assert "heartbeat" not in printed(cluster, "monitoring", "alerts") + cluster.exec(1, "cat", "/run/mail").stdout
+    assert (
+        "heartbeat" not in printed(cluster, "monitoring", "alert", "list") + cluster.exec(1, "cat", "/run/mail").stdout
+    )
     nas(cluster, "monitoring", "heartbeat", "delete", "--yes")
     assert cluster.exec(1, "grep", "-rl", "s3cr3t", "/etc/prometheus", check=False).stdout == ""

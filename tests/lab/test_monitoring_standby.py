@@ -49,9 +49,9 @@ def test_standby_gets_secrets_rules_and_silences(cluster: Lab) -> None:
         lambda: "already set up" in printed(cluster, "monitoring", "setup", "--dry-run", status=None), 60, pause=2.0
     )
     for rule in ("brick-down", "split-brain", "virtual-ip-down", "etcd-no-quorum"):
-        nas(cluster, "monitoring", "rule", "change", rule, "--for", "0s", "--yes")
+        nas(cluster, "monitoring", "rule", "set", rule, "--for", "0s", "--yes")
     host_load = ("cpu", "memory", "disk-full", "disk-waits")
-    nas(cluster, "monitoring", "silence", "add", *host_load, "--for", "1h", "--reason", "shared host", "--yes")
+    nas(cluster, "monitoring", "silence", "create", *host_load, "--for", "1h", "--reason", "shared host", "--yes")
     assert wait_until(lambda: "shared host" in cluster.exec(STANDBY, *AMTOOL, "silence").stdout, 90, pause=1.0)
     for file in (RULES_FILE, ALERTMANAGER_CONFIG_FILE):
         assert read_by_role(cluster, file, STANDBY, peer=CENTRAL) == read_by_role(cluster, file, CENTRAL, peer=STANDBY)
@@ -63,7 +63,7 @@ def test_standby_gets_secrets_rules_and_silences(cluster: Lab) -> None:
 
 def test_split_brain_lost_quorum_and_unheld_virtual_ip_notify(cluster: Lab) -> None:
     rule = ("--query", 'node_time_seconds{node="node2"}', "--above", "1", "--for", "0s")
-    nas(cluster, "monitoring", "rule", "add", "on-both", *rule, "--yes")
+    nas(cluster, "monitoring", "rule", "create", "on-both", *rule, "--yes")
     assert wait_until(
         lambda: "node3" in printed(cluster, "monitoring", "query", "etcd_server_has_leader"), 90, pause=2.0
     )
@@ -92,12 +92,12 @@ def test_brick_failure_notifies_once_while_central_node_is_off(cluster: Lab) -> 
     finally:
         cluster.poweron(CENTRAL)
     outdated = "node3 has outdated receivers"
-    assert wait_until(lambda: outdated in printed(cluster, "monitoring", "nodes"), 90, pause=2.0)
+    assert wait_until(lambda: outdated in printed(cluster, "monitoring", "node", "list"), 90, pause=2.0)
     # Prometheus lists its targets some seconds after it starts, which would outdate a plan made before.
     preview = ("monitoring", "setup", "--dry-run")
     assert wait_until(lambda: "Set the federation targets" not in printed(cluster, *preview), 90, pause=2.0)
     nas(cluster, "monitoring", "setup", "--yes")
-    assert outdated not in printed(cluster, "monitoring", "nodes")
+    assert outdated not in printed(cluster, "monitoring", "node", "list")
     assert wait_until(lambda: "brick-down" in cluster.exec(CENTRAL, *AMTOOL, "alert").stdout, 120, pause=2.0)
     nas(cluster, "monitoring", "test", "--yes")  # Waits for both nodes, so it arrives after any duplicate
     assert count_messages(cluster, "firing brick-down node1:/bricks/d1/single") == 1

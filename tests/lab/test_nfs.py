@@ -125,13 +125,13 @@ def test_access_rules_apply_to_existing_mounts(cluster: Lab, run: CommandLine) -
             stranger.write("/denied", b"x")
         with pytest.raises(OSError, match="ACCES"):
             NfsClient(ADDRESS, "/odd", version=3)
-        for_everyone = f"share nfs edit odd --rw * --ro 10.77.0.1 --yes --confirm {cluster.name}"
+        for_everyone = f"share nfs set odd --rw * --ro 10.77.0.1 --yes --confirm {cluster.name}"
         assert "failover volume" in run(for_everyone, Exit.INVALID)
         run(f"{for_everyone} --accept-lost-updates")
         assert root.read("/squashed") == b"x"
         with pytest.raises(OSError, match="ROFS"):
             root.write("/denied", b"x")
-        run("share nfs edit odd --rw 192.0.2.0/24 --ro '' --yes")
+        run("share nfs set odd --rw 192.0.2.0/24 --ro '' --yes")
         with pytest.raises(OSError, match="ACCESS"):
             root.read("/squashed")
         with pytest.raises(OSError, match="NOENT"):
@@ -165,13 +165,13 @@ def test_central_names_reach_the_running_samba(cluster: Lab, run: CommandLine) -
 def test_central_nfs_version_reaches_the_running_ganesha(cluster: Lab, run: CommandLine) -> None:
     run("etcd put /cluster/config/nfs/version 3 --yes")
     assert "team uses NFS 4" in run("drift --enforce share/nfs/version --yes", Exit.INVALID)
-    run("share nfs edit team --versions 3 --yes")
+    run("share nfs set team --versions 3 --yes")
     run("drift --enforce share/nfs/version --yes")
     assert cluster.sh(2, "rpcinfo -t localhost nfs 4", check=False).returncode
     run("etcd put /cluster/config/nfs/version 4.1 --yes")
     run("drift --enforce share/nfs/version --yes")
     cluster.sh(2, f"rpcinfo -t localhost nfs 4 && grep 'Minor_Versions = 0, 1;' {CONFIG_FILE}")
-    run("share nfs edit team --versions 3,4 --yes")
+    run("share nfs set team --versions 3,4 --yes")
     NfsClient(ADDRESS, "/team", version=4).close()
 
 
@@ -240,8 +240,8 @@ def slow_start_moves_no_address(cluster: Lab) -> Iterator[None]:
 @pytest.mark.long
 def test_slow_restart_of_all_servers_moves_no_address(cluster: Lab, run: CommandLine) -> None:
     with slow_start_moves_no_address(cluster):
-        run("share nfs edit team --versions 3 --yes")
-        run("share nfs edit team --versions 3,4 --yes")
+        run("share nfs set team --versions 3 --yes")
+        run("share nfs set team --versions 3,4 --yes")
 
 
 @pytest.mark.long

@@ -45,5 +45,5 @@ def test_new_machine_joins_and_is_removed(cluster: Lab) -> None:
     assert cluster.exec(2, "systemctl", "is-enabled", "glusterd").stdout == "enabled\n"
     assert "has already joined the cluster" in node(cluster, "join", "node2", "--yes", status=Exit.INVALID)
 
-    node(cluster, "take-out", "node2", "--yes", "--confirm", "node2")
+    node(cluster, "undo-join", "node2", "--yes", "--confirm", "node2")
     assert cluster.sh(2, "ls -d /etc/nascluster 2>/dev/null; true").stdout == ""

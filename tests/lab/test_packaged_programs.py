@@ -98,6 +98,6 @@ def test_debian_package_changes_the_cluster(
     monkeypatch.setattr(office, "program", (*OUTSIDE_CHECKOUT, str(tmp_path / "usr/lib/nasclustergui/nasclustergui")))
     office.first_workstation.wait_until_healthy()
     assert json.loads(office.run("status --json"))["verdict"] == "Healthy"
-    office.change(f"share user add carol --group sales --password-file={office.secret_file(SMB_PASSWORD)}")
+    office.change(f"share user create carol --group sales --password-file={office.secret_file(SMB_PASSWORD)}")
     assert old.smbclient(SHARE, "get offers/report -", user="carol") == "first\n"
     assert_window_opens(office, output / "first-day-deb.png")

@@ -37,7 +37,7 @@ def test_rebuilt_and_replaced_nodes_serve_smb_and_nfs(cluster: Lab) -> None:
     add_package_sources(cluster)
     run_app(cluster, *SETUP, "--yes")
     create_share(cluster.spec)
-    run_app(cluster, "share", "group", "add", "sales", "--yes")
+    run_app(cluster, "share", "group", "create", "sales", "--yes")
     run_app(cluster, "share", "nfs", "setup", "--yes")
     settings = ("--volume=files", "--directory=work", "--rw=10.77.0.0/24", "--versions=3")
     run_app(cluster, "share", "nfs", "create", "work", *settings, "--accept-lost-updates", "--yes")

@@ -39,7 +39,7 @@ def test_rebuilt_and_replaced_managers(cluster: Lab, tmp_path: Path) -> None:
         cluster.exec(n, "docker", "swarm", "join", "--token", token, "10.77.0.11:2377")
     cluster.sh(1, f"docker node update --label-add tier=front node1 && {SERVICE}", timeout=120)
     workstation = adopt_cluster(cluster, tmp_path)
-    change(workstation, "scaling", "install")
+    change(workstation, "scaling", "engine", "install")
 
     cluster.reinstall(1)
     wait_for_other_leader(cluster)

@@ -42,7 +42,7 @@ def test_new_cluster_serves_a_client_and_survives_a_power_cut(cluster: Lab, work
     workstation.wait_until_healthy()
     assert "by round trip" in workstation.run("probe").stdout
     assert "1 x 3 = 3" in cluster.sh(1, "gluster volume info data").stdout
-    assert "Set up cluster office" in workstation.run("audit", "show").stdout
+    assert "Set up cluster office" in workstation.run("audit", "list").stdout
     mount = "mkdir -p /mnt/data && mount -t glusterfs nas2:/data /mnt/data"
     cluster.sh(EDGE, f"{mount} && echo before > /mnt/data/file && umount /mnt/data")
 

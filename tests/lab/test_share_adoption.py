@@ -76,7 +76,7 @@ def test_share_keeps_its_behaviour_and_becomes_editable(lab: Lab) -> None:
         assert not smbclient(lab, lab.address(n), f"put /etc/debian_version scan{n}", share=name).returncode
         assert smbclient(lab, lab.address(n), "put /etc/debian_version a.exe", share=name).returncode
         assert lab.exec(n, "stat", "-c%a", f"{MOUNT_POINT}/team/scan{n}").stdout == "640\n"
-    run_app(lab, "share", "edit", name, "--read-only", "--yes")
+    run_app(lab, "share", "set", name, "--read-only", "--yes")
     assert smbclient(lab, lab.address(2), "put /etc/debian_version later", share=name).returncode
 
 
@@ -109,7 +109,7 @@ def test_exports_of_ganesha_keep_their_access(lab: Lab) -> None:
         lab,
         "share",
         "nfs",
-        "edit",
+        "set",
         "data/builds",
         "--ro",
         "10.77.0.1",
@@ -133,7 +133,7 @@ def test_exports_file_is_adopted(lab: Lab) -> None:
 
 def test_removal_in_the_window_keeps_the_files(lab: Lab) -> None:
     lab.exec(1, "touch", f"{MOUNT_POINT}/team/kept")
-    run_app(lab, "share", "edit", "team", "--recycle-bin", "--recycle-days", "7", "--yes")
+    run_app(lab, "share", "set", "team", "--recycle-bin", "--recycle-days", "7", "--yes")
     with on_hub(lab.name), closing(FullWindow(lab.profile_path)) as window:
         window.wait(lambda: "share" in window.frame.pages, "the Shares page", TIMEOUT)
         window.frame.show_page("share")

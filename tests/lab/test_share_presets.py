@@ -91,7 +91,7 @@ def test_time_machine_sees_its_limit(cluster: Lab, run: CommandLine) -> None:
 
 
 def test_size_limit_warns_and_then_refuses_writes(cluster: Lab, run: CommandLine, tmp_path: Path) -> None:
-    run("share edit team --size-limit 10MB --yes")
+    run("share set team --size-limit 10MB --yes")
     file = tmp_path / "large"
     file.write_bytes(b"x" * 9 * MIB)
     assert works(smb(cluster, "team", f"put {file} large"))
@@ -100,7 +100,7 @@ def test_size_limit_warns_and_then_refuses_writes(cluster: Lab, run: CommandLine
     assert wait_until(lambda: "DISK_FULL" in smb(cluster, "team", f"put {file} {next(attempts)}"), 120, pause=10)
     cluster.sh(1, "gluster volume quota files limit-usage /team 200MB")
     assert wait_until(lambda: "do not see the size limit of share team" in run("share list"), 120, pause=3)
-    run("share edit team --size-limit 0 --yes")
+    run("share set team --size-limit 0 --yes")
     assert works(smb(cluster, "team", f"put {file} again"))
 
 
@@ -108,7 +108,7 @@ def test_probes_pass_with_required_signing_and_encryption(cluster: Lab, run: Com
     run("share server set --require-signing --yes")
     assert run.data("share server show")["require_signing"]
     assert wait_until(lambda: not any("unsigned" in on_the_wire(cluster, "team", n) for n in (1, 2)), 30, pause=1)
-    run("share edit team --require-encryption --yes")
+    run("share set team --require-encryption --yes")
     run("probe setup --yes")
     endpoints = {endpoint["name"]: endpoint for endpoint in run.data("probe")["endpoints"]}
     assert {endpoint["result"] for endpoint in endpoints.values()} <= {"ok", "slow"}

@@ -119,7 +119,7 @@ def test_share_from_the_window_admits_only_its_users_and_networks(cluster: Lab, 
     assert "offer" in smb(cluster, "sales", login=bob, node=3)
     assert DENIED in smb(cluster, "sales", login=ALICE)
     assert DENIED in smb(cluster, "sales", login="%")
-    run("share edit sales --network 192.168.7.0/24 --yes")
+    run("share set sales --network 192.168.7.0/24 --yes")
     assert DENIED in smb(cluster, "sales", login=bob)
 
 
@@ -127,19 +127,19 @@ def test_second_exclusive_open_is_refused_until_the_first_is_closed(cluster: Lab
     with exclusive_open(cluster, 2) as first:
         with exclusive_open(cluster, 3) as second:
             assert (first, second) == ("open", SHARING_VIOLATION)
-        (file,) = run.data("share files")
+        (file,) = run.data("share file list")
         assert (file["name"], file["node"], file["user"], file["is_exclusive"]) == (
             "Büro plan.ods",
             "node2",
             "alice",
             True,
         )
-        run(f"share close-file {file['id']} --yes")
+        run(f"share file close {file['id']} --yes")
         with exclusive_open(cluster, 3) as third:
             assert third == "open"
-            (session,) = (session for session in run.data("share sessions") if session["files"])
-            run(f"share close-session {session['id']} --yes")
-            assert run.data("share files") == []
+            (session,) = (session for session in run.data("share session list") if session["files"])
+            run(f"share session close {session['id']} --yes")
+            assert run.data("share file list") == []
 
 
 def problem_titles(lab: Lab) -> list[str]:
@@ -366,7 +366,7 @@ def test_unusual_texts_are_stored_exactly(cluster: Lab, run: CommandLine) -> Non
     with exclusive_open(cluster, 3, share=name):
         assert "alice" in run(f"share delete {shlex.quote(name)} --dry-run")
         run(f"share delete {shlex.quote(name)} --yes")
-        assert wait_until(lambda: not run.data("share files"), 60)
+        assert wait_until(lambda: not run.data("share file list"), 60)
     assert "NT_STATUS_BAD_NETWORK_NAME" in smb(cluster, name)
     cluster.exec(1, "test", "-s", f"{MOUNT_POINT}/{directory}/note")
 
@@ -376,15 +376,15 @@ def test_groups_readers_and_the_life_of_a_user(cluster: Lab, run: CommandLine, t
     secret = tmp_path / "password"
     secret.write_text("first-one\n")
     cluster.exec(3, "useradd", "--uid", "2500", "only-here")
-    run("share group add crew --member alice --yes")
-    run(f"share user add carol --password-file {secret} --yes")
+    run("share group create crew --member alice --yes")
+    run(f"share user create carol --password-file {secret} --yes")
     run("share create crew files --user @crew --reader carol --recycle-bin --yes")
     carol = "carol%first-one"
     assert works(smb(cluster, "crew", f"mkdir plans; {PUT} plans/a"))
     assert works(smb(cluster, "crew", login=carol))
     assert DENIED in smb(cluster, "crew", f"{PUT} b", login=carol)
-    run("share group edit crew --add carol --remove alice --yes")
-    run("share edit crew --no-readers --yes")
+    run("share group set crew --add carol --remove alice --yes")
+    run("share set crew --no-readers --yes")
     assert DENIED in smb(cluster, "crew")
     assert works(smb(cluster, "crew", f"{PUT} plans/a; del plans/a; ls .recycle-carol/plans/a", login=carol))
 
@@ -400,7 +400,7 @@ def test_groups_readers_and_the_life_of_a_user(cluster: Lab, run: CommandLine, t
     assert works(smb(cluster, "crew", login="carol%second-one"))
     run("share user delete carol --yes")
     assert "LOGON_FAILURE" in smb(cluster, "crew", login="carol%second-one")
-    run("share edit crew --all-users --guest --yes --confirm crew")
+    run("share set crew --all-users --guest --yes --confirm crew")
     assert works(smb(cluster, "crew", login="%"))
     run("share group delete crew --yes")
 
@@ -422,8 +422,8 @@ def test_scheduled_snapshot_is_a_previous_version(cluster: Lab, run: CommandLine
 
     cluster.exec(2, "systemctl", "stop", "nascluster-versions")
     assert "node2 shows no previous versions" in run("status")
-    run("share edit history --no-previous-versions --yes")
-    run("share edit history --previous-versions --yes")
+    run("share set history --no-previous-versions --yes")
+    run("share set history --previous-versions --yes")
     assert wait_until(lambda: version in smb(cluster, "history", "allinfo report"), 60, pause=2)
 
 
@@ -482,7 +482,7 @@ def test_share_settings_survive_a_restart_of_samba_and_can_still_be_lifted(clust
     cluster.exec(1, "net", "conf", "setparm", "whole", "hide files", "/*.tmp/")
     cluster.exec(2, "systemctl", "restart", "smbd")
     assert wait_until(lambda: DENIED in smb(cluster, "whole"), 60)
-    run("share edit whole --all-networks --yes")
+    run("share set whole --all-networks --yes")
     listing = smb(cluster, "whole")
     assert "team" in listing
     assert ".ctdb" not in listing
@@ -504,12 +504,12 @@ def test_new_share_that_denies_access_is_no_success(cluster: Lab, run: CommandLi
 def test_addresses_reboot_check_and_failing_check(cluster: Lab, run: CommandLine) -> None:
     wait_for_ctdb(cluster.spec)
     address = FLOATING_ADDRESSES[0]
-    target = next(node["node"] for node in run.data("share nodes") if address not in node["addresses"])
+    target = next(node["node"] for node in run.data("share node list") if address not in node["addresses"])
     run(f"share move-address {address} {target} --yes")
     assert address in cluster.exec(int(target[-1]), "ip", "-o", "address").stdout
     cluster.exec(3, "ctdb", "disable")
-    assert "node3 does not serve shares: Disabled" in run("share nodes")
-    run("share enable-node node3 --yes")
+    assert "node3 does not serve shares: Disabled" in run("share node list")
+    run("share node enable node3 --yes")
     cluster.exec(2, "systemctl", "disable", "ctdb")
     with exclusive_open(cluster, 2):
         _status, answer, _errors = cli(cluster, cluster.profile_path, "node", "may-reboot", "node2")
@@ -518,7 +518,9 @@ def test_addresses_reboot_check_and_failing_check(cluster: Lab, run: CommandLine
     assert f"{MOUNT_POINT} would not" not in answer
     assert "/etc/ctdb" not in answer
     cluster.exec(3, "systemctl", "stop", "smbd")
-    assert wait_until(lambda: "node3 does not serve shares: Unhealthy. 50.samba" in run("share nodes"), 120, pause=3)
+    assert wait_until(
+        lambda: "node3 does not serve shares: Unhealthy. 50.samba" in run("share node list"), 120, pause=3
+    )
 
 
 @pytest.mark.long
@@ -536,4 +538,4 @@ def test_samba_without_ctdb_on_one_volume_is_reported(cluster: Lab, run: Command
     assert "Samba shares volume files on node1, node2, node3 without CTDB" in run("share list")
     with exclusive_open(cluster, 1, "Old Team") as first, exclusive_open(cluster, 2, "Old Team") as second:
         assert (first, second) == ("open", "open")
-        assert [file["node"] for file in run.data("share files")] == ["node1", "node2"]
+        assert [file["node"] for file in run.data("share file list")] == ["node1", "node2"]

@@ -31,7 +31,7 @@ def read_state(lab: Lab) -> ClusterState:
 
 def install_services(lab: Lab) -> None:
     cli(lab, "node heartbeat install node1 --yes")
-    cli(lab, "scaling install --yes")
+    cli(lab, "scaling engine install --yes")
 
 
 def test_services_are_reported_until_they_are_reinstalled(cluster: Lab) -> None:

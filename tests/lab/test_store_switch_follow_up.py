@@ -111,7 +111,7 @@ def test_a_mock_receiver_is_notified_and_its_url_stays_out_of_consul(lab_without
     lab = lab_without_etcd
     (tmp_path / "url").write_text(start_mock_chat_services(lab, 1) + "/services/T0/B0/s3cr3t")
     command(lab, "monitoring setup --yes")
-    command(lab, f"monitoring receiver add storage-team --type slack --url-file {tmp_path}/url --yes")
+    command(lab, f"monitoring receiver create storage-team --type slack --url-file {tmp_path}/url --yes")
     stored = command(lab, "consul kv get cluster/monitoring/receivers/alertmanager")
     assert "storage-team" in stored
     assert "s3cr3t" not in stored

@@ -62,7 +62,7 @@ def test_etcd_stores_a_key(run: CommandLine) -> None:
 
 def test_balancer_serves(cluster: Lab, run: CommandLine) -> None:
     run(f"balancer create dav --bind :8090 --server node2={cluster.address(2)}:8080 --yes")
-    run("balancer keep --yes")
+    run("balancer confirm --yes")
     assert cluster.exec(3, "curl", "--silent", f"{cluster.address(1)}:8090").stdout == "node2\n"
 
 

@@ -62,7 +62,7 @@ def set_up_office(workstation: Workstation) -> None:
     lab.sh(1, f"mkdir {MOUNT_POINT}/old && setfattr -n security.NTACL -v 0x0400 {MOUNT_POINT}/old")
     bricks = " ".join(f"nas{n}:/bricks/sdc/{VOLUME}" for n in lab.spec.numbers)
     for line in (
-        f"share user add {SMB_USER} --password-file={password_file}",
+        f"share user create {SMB_USER} --password-file={password_file}",
         f"share create team {VOLUME} --size-limit=100MiB --audit",
         "share nfs setup",
         f"share nfs create builds --volume={VOLUME} --directory=/builds --rw={HUB_ADDRESS}",

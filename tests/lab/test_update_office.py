@@ -33,7 +33,7 @@ STORED_DATA = (
     "gluster snapshot schedules",
     f"backup show {BACKUP_JOB}",
     f"backup retention {BACKUP_JOB}",
-    "monitoring receivers",
+    "monitoring receiver list",
     "monitoring rule show cpu",
 )
 JUDGED_FIELDS = {"health"}  # They are not stored. The new release warns until the update.

@@ -223,7 +223,7 @@ def test_cli(cluster: Lab, profile: Path, passwords: dict[str, Path]) -> None:
     looks = (
         lambda: as_user("nasadmin", "user", "list"),
         lambda: as_user("nasadmin", "auth", "status"),
-        lambda: as_user("nasadmin", "certs", "--json"),
+        lambda: as_user("nasadmin", "certificate", "list", "--json"),
         lambda: run_with_wrong_password(cluster, profile, passwords),
     )
     with ThreadPoolExecutor(len(looks)) as pool:
@@ -236,9 +236,9 @@ def test_cli(cluster: Lab, profile: Path, passwords: dict[str, Path]) -> None:
     assert refused[0] != 0
     assert "rejected the user root" in refused[2]
     file = ("--password-file", str(passwords["backup"]))
-    assert as_user("root", "role", "add", "ops", "--yes")[0] == 0
+    assert as_user("root", "role", "create", "ops", "--yes")[0] == 0
     assert as_user("root", "role", "grant-permission", "ops", "readwrite", "/ops/", "--prefix", "--yes")[0] == 0
-    assert as_user("root", "user", "add", "backup", "--role", "ops", *file, "--yes")[0] == 0
+    assert as_user("root", "user", "create", "backup", "--role", "ops", *file, "--yes")[0] == 0
     assert etcdctl_with_password(cluster, "backup", BACKUP_PASSWORD, "put", "/ops/x", "1").returncode == 0
     code, out, err = as_user("root", "user", "list", "--json")
     assert code == 0, err

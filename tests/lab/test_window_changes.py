@@ -409,7 +409,7 @@ def test_cli(cluster: Lab, profile: Path, other: EtcdClient, tmp_path: Path) -> 
     file = tmp_path / "x.json"
     backup = tmp_path / "b.json"
     assert cli(cluster, profile, "etcd", "export", "/cluster/config/", str(file)).returncode == 0
-    words = ("etcd", "del-prefix", "/cluster/config/", "--backup", str(backup), "--yes")
+    words = ("etcd", "delete-prefix", "/cluster/config/", "--backup", str(backup), "--yes")
     assert cli(cluster, profile, *words).returncode == 4
     done = cli(cluster, profile, *words, "--confirm", "/cluster/config/")
     assert (done.returncode, get(cluster, "/cluster/config/", "--prefix")) == (0, ""), done.stderr

@@ -326,10 +326,10 @@ def test_cli(cluster: Lab, profile: Path) -> None:
     code, out, err = cli(cluster, profile, "etcd", "lease", "revoke", lease, "--yes", "--confirm", lease)
     assert code == 0, out + err
     assert keys(cluster, "/cluster/config/test/") == []
-    code, out, _err = cli(cluster, profile, "etcd", "heartbeats", "--json")
+    code, out, _err = cli(cluster, profile, "etcd", "heartbeat", "list", "--json")
     assert (code, [each["status"] for each in json.loads(out)["nodes"]]) == (0, ["online"] * 3)
     ctl(cluster, "put", "/cluster/services/web-ui/replicas", "3")
-    code, out, _err = cli(cluster, profile, "etcd", "services", "--json")
+    code, out, _err = cli(cluster, profile, "etcd", "service", "list", "--json")
     assert (code, json.loads(out)[0]["fields"]) == (0, {"replicas": "3"})
     assert cli(cluster, profile, "etcd", "lock", "/not/allowed")[0] == 1
 

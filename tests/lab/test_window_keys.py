@@ -439,7 +439,7 @@ def test_cli_reads_writes_and_deletes(app: App, keys: KeysSection, cluster: Lab,
     assert stored_value(cluster, key) == b"from the input"
     listed = json.loads(cli(cluster, tmp_path, "list", f"{CONFIG}app/c", "--values", "--json")[1])
     assert [(each["key"], each["value"]) for each in listed["keys"]] == [(key, "from the input")]
-    assert cli(cluster, tmp_path, "del", key, "--yes")[0] == 0
+    assert cli(cluster, tmp_path, "delete", key, "--yes")[0] == 0
     assert stored_value(cluster, key) is None
     assert cli(cluster, tmp_path, "get", key)[0] == 2
     code, _out, err = cli(cluster, tmp_path, "get", "/elsewhere")

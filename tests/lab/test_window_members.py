@@ -124,7 +124,7 @@ def test_members_are_visible_but_only_root_may_administer(app: App, cluster: Lab
     assert all(m.revision and m.response_seconds and m.db_size_in_use for m in state(section).members)
     app.shot(output, "lab-members")
     nobody = certificate_profile(cluster, profile.parent, "nasadmin")
-    code, out, err = cli(cluster, nobody, "members")
+    code, out, err = cli(cluster, nobody, "member", "list")
     assert (code, "3 voting members tolerate 1 failure" in out) == (0, True), err
     code, _out, err = cli(cluster, nobody, "snapshot", "save", str(profile.parent / "no.db"), "--yes")
     assert code != 0
@@ -329,7 +329,7 @@ def test_a_majority_that_is_gone_for_good(app: App, cluster: Lab, by_certificate
     app.wait(lambda: section.banner.isVisible() and "no leader" in section.banner.title(), "the banner")
     app.wait(lambda: section.poll_result.error is None, "a reading")
     assert "1 of 3 voting members is online, 2 are required" in section.banner.title()
-    code, out, _err = cli(cluster, by_certificate, "members")
+    code, out, _err = cli(cluster, by_certificate, "member", "list")
     assert (code, "no quorum" in out) == (1, True)
     code, _out, err = cli(cluster, by_certificate, "recover", "member", "node2", "--yes")
     assert (code, "etcd has lost quorum" in err) == (2, True), err

@@ -117,7 +117,7 @@ def test_profile_node_is_connected_when_probe_job_ends(app: App, cluster: Lab, o
     entries = [json.loads(line) for line in audit_file().read_text().splitlines()]
     assert verify_log(audit_file()).intact
     assert any("peer probe node4" in str(entry.get("command", "")) for entry in entries)
-    code, out, _err = cli(cluster, "peer", "status", "--json")
+    code, out, _err = cli(cluster, "peer", "list", "--json")
     data = {peer["node"]: peer for peer in json.loads(out)}
     assert code == 0
     assert data["node4"]["state"] == "connected"

@@ -328,7 +328,7 @@ def test_dark_and_small_screenshots_with_stand_in_lvm(
     theme.apply_theme("light")
     reported: dict[str, bool | None] = {"data": None}
     for _attempt in range(10):  # None means that a node timed out, which can happen under load
-        code, out, err = cli(cluster, "info", "--json")
+        code, out, err = cli(cluster, "limits", "--json")
         assert code == 0, err
         reported = {entry["volume"]: entry["possible"] for entry in json.loads(out)["volumes"]}
         if None not in reported.values():

@@ -1,4 +1,4 @@
-"""The command-line interface that scripts rely on. `released_words.json` lists it for all releases and only grows.
+"""The command-line interface that scripts rely on. `released_words.json` lists it and only grows.
 
     sets       option sets shared by many commands; "+change" stands for that whole set
     commands   the arguments: WORD or {one,of,these}, then --flag, --option=VALUE or --option={one,of,these}

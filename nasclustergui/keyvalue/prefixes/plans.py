@@ -27,7 +27,7 @@ from nasclustergui.remote.keyvalue.types import Delete, printable
 PROGRAM = "nasclustergui"
 CLUSTER_WIDE_PREFIXES = (b"", b"/", b"/cluster", b"/cluster/")
 EXPORT_COMMANDS = {StoreKind.ETCD: ("etcd", "export"), StoreKind.CONSUL: ("consul", "kv", "export")}
-DELETE_COMMANDS = {StoreKind.ETCD: ("etcd", "del-prefix"), StoreKind.CONSUL: ("consul", "kv", "delete-prefix")}
+DELETE_COMMANDS = {StoreKind.ETCD: ("etcd", "delete-prefix"), StoreKind.CONSUL: ("consul", "kv", "delete-prefix")}
 KEYS_DELETED_VERIFIER = "keys.deleted"  # the name of the verifier of a prefix deletion
 MAX_EXAMPLES = 5
 _KEYS_PER_SECOND = 1500  # for the estimated duration of an import or deletion

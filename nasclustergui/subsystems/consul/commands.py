@@ -14,7 +14,7 @@ DRIVER = "consul"
 REQUEST_ARGV = ("nasclustergui", "consul", "request")
 LOCK_ARGV = ("nasclustergui", "consul", "lock")
 ELECT_ARGV = ("nasclustergui", "consul", "elect")
-LIST_FAILING_CHECKS_ARGV = ("nasclustergui", "consul", "checks", "--failing")
+LIST_FAILING_CHECKS_ARGV = ("nasclustergui", "consul", "check", "list", "--failing")
 
 
 def app_cli_command(*words: str, **options: str) -> Command:

@@ -45,8 +45,8 @@ def fill_shares(lab: Lab) -> None:
     password_file.write_text(SMB_PASSWORD)
     for line in (
         f"setup --volume {PROJECTS} --address {','.join(FLOATING_ADDRESSES)} --netbios-name NAS --workgroup OFFICE",
-        f"user add anna --password-file {password_file}",
-        f"user add ben --password-file {password_file}",
+        f"user create anna --password-file {password_file}",
+        f"user create ben --password-file {password_file}",
         "group create planners --member anna --member ben",
         f"create town-hall {PROJECTS} --user anna --reader ben --recycle-bin",
         f"create templates {PROJECTS}",

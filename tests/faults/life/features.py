@@ -47,7 +47,7 @@ def add_receiver(office: Office) -> None:
 
 def add_accounts(office: Office) -> None:
     for user in (SMB_USER, OUTSIDER, SHARE_ADMIN):
-        office.change(f"share user add {user} --password-file={office.secret_file(SMB_PASSWORD)} --ensure")
+        office.change(f"share user create {user} --password-file={office.secret_file(SMB_PASSWORD)} --ensure")
     office.change(f"share group create sales --member={SMB_USER}")
 
 

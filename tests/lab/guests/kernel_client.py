@@ -29,7 +29,7 @@ def set_up_shares(lab: Lab) -> None:
     if lab.spec.os == NodeOS.DEBIAN13:
         add_backports(lab)
     run_app(lab, *SETUP, "--yes")
-    add_user = ("share", "user", "add", SMB_USER, "--password-file=/dev/stdin", "--yes")
+    add_user = ("share", "user", "create", SMB_USER, "--password-file=/dev/stdin", "--yes")
     lab.hub(*PROGRAM, "--cluster", str(lab.profile_path), *add_user, text=f"{SMB_PASSWORD}\n", timeout=TIMEOUT)
     run_app(lab, "share", "create", SHARE, VOLUME, "--yes")
     run_app(lab, "share", "nfs", "setup", "--yes")

@@ -75,7 +75,7 @@ def test_options_are_accepted_in_any_position(words: list[str]) -> None:
 
 @pytest.mark.parametrize("at", range(4))
 def test_cluster_option_is_accepted_anywhere(at: int) -> None:
-    words = ["gluster", "volume", "info", "data"]
+    words = ["gluster", "volume", "show", "data"]
     found = parsed(*words[:at], "--cluster", "lab", *words[at:])
     assert (found["cluster"], found["name"]) == ("lab", "data")
 
@@ -147,17 +147,3 @@ def test_help_wins_over_usage_errors(capsys: pytest.CaptureFixture[str]) -> None
         parsed("etcd", "lease", "grant", "soon", "--nonsense", "--help")
     assert ended.value.code == 0
     assert "SECONDS" in capsys.readouterr().out
-
-
-@pytest.mark.parametrize(
-    ("old", "new"),
-    [
-        ("node take-out node1", "node undo-join node1"),
-        ("node what-if node1", "node simulate-failure node1"),
-        ("incident x.nasrec --other-names", "incident x.nasrec --anonymize"),
-    ],
-)
-def test_earlier_spelling_is_a_hidden_alias(old: str, new: str) -> None:
-    assert parsed(*old.split()) == parsed(*new.split())
-    (old_word,) = set(old.split()) - set(new.split())
-    assert old_word not in ALL[f"nasclustergui {old.split()[0]}"].format_help()

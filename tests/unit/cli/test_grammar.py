@@ -1,5 +1,6 @@
-"""All commands use the same verbs, and the names of earlier releases still lead to the same commands."""
+"""All commands use the same verbs, and each has one name."""
 
+import argparse
 from collections.abc import Iterator
 
 import pytest
@@ -7,7 +8,6 @@ import pytest
 from nasclustergui.cli.arguments import build_parser
 from nasclustergui.console.commands import listed_commands
 from nasclustergui.console.parser import CommandParser
-from tests.recorded.released import released
 
 TOP = build_parser()
 SYNONYMS = {
@@ -91,82 +91,6 @@ INCOMPLETE_GROUPS = {
     "There is only one": ("monitoring heartbeat",),
     "Listed by `ceph image list`": ("ceph trash", "ceph snapshot"),
 }
-RENAMED = {
-    "audit show": "audit list",
-    "backup disks": "backup disk list",
-    "backup edit": "backup set",
-    "balancer certificates": "balancer certificate list",
-    "balancer change": "balancer set",
-    "balancer frontends": "balancer frontend list",
-    "balancer queues": "balancer queue list",
-    "balancer versions": "balancer version list",
-    "ceph daemons": "ceph daemon list",
-    "ceph osd tree": "ceph osd list",
-    "consul checks": "consul check list",
-    "consul datacenters": "consul datacenter list",
-    "consul destroy-session": "consul session delete",
-    "consul members": "consul member list",
-    "consul servers": "consul server list",
-    "consul services": "consul service list",
-    "consul sessions": "consul session list",
-    "docker config remove": "docker config delete",
-    "docker container remove": "docker container delete",
-    "docker network remove": "docker network delete",
-    "docker secret remove": "docker secret delete",
-    "docker service remove": "docker service delete",
-    "docker service update": "docker service set",
-    "docker stack remove": "docker stack delete",
-    "docker volume remove": "docker volume delete",
-    "etcd certs": "etcd certificate list",
-    "etcd del": "etcd delete",
-    "etcd del-prefix": "etcd delete-prefix",
-    "etcd heartbeats": "etcd heartbeat list",
-    "etcd members": "etcd member list",
-    "etcd role add": "etcd role create",
-    "etcd services": "etcd service list",
-    "etcd user add": "etcd user create",
-    "gluster peer status": "gluster peer list",
-    "gluster pool list": "gluster peer list",
-    "gluster snapshot info": "gluster snapshot limits",
-    "gluster snapshot status": "gluster snapshot show",
-    "gluster volume info": "gluster volume show",
-    "k3s certificates": "k3s certificate list",
-    "k3s claims": "k3s claim list",
-    "k3s configs": "k3s config list",
-    "k3s events": "k3s event list",
-    "k3s nodes": "k3s node list",
-    "k3s pods": "k3s pod list",
-    "k3s renew-certificates": "k3s certificate renew",
-    "k3s services": "k3s service list",
-    "k3s workloads": "k3s workload list",
-    "monitoring alerts": "monitoring alert list",
-    "monitoring nodes": "monitoring node list",
-    "monitoring receiver add": "monitoring receiver create",
-    "monitoring receiver remove": "monitoring receiver delete",
-    "monitoring receivers": "monitoring receiver list",
-    "monitoring rule add": "monitoring rule create",
-    "monitoring rule change": "monitoring rule set",
-    "monitoring rule remove": "monitoring rule delete",
-    "monitoring rules": "monitoring rule list",
-    "monitoring silence add": "monitoring silence create",
-    "monitoring silences": "monitoring silence list",
-    "monitoring targets": "monitoring target list",
-    "scaling decisions": "scaling decision list",
-    "scaling engines": "scaling engine list",
-    "scaling install": "scaling engine install",
-    "scaling remove": "scaling engine remove",
-    "share close-file": "share file close",
-    "share close-session": "share session close",
-    "share edit": "share set",
-    "share enable-node": "share node enable",
-    "share files": "share file list",
-    "share group add": "share group create",
-    "share group edit": "share group set",
-    "share nfs edit": "share nfs set",
-    "share nodes": "share node list",
-    "share sessions": "share session list",
-    "share user add": "share user create",
-}
 
 
 def listed(parser: CommandParser, path: str = "") -> Iterator[tuple[str, CommandParser]]:
@@ -182,13 +106,6 @@ COMMANDS = {name: parser for name, parser in LISTED.items() if parser.commands i
 
 def excepted(reasons: dict[str, tuple[str, ...]]) -> set[str]:
     return {name for names in reasons.values() for name in names}
-
-
-def find_parser(command: str) -> CommandParser:
-    parser = TOP
-    for word in command.split():
-        parser = parser.commands.choices[word]
-    return parser
 
 
 def test_no_command_uses_a_synonym_of_the_common_verbs() -> None:
@@ -218,25 +135,25 @@ def test_list_and_show_change_nothing() -> None:
     assert [name for name, parser in readers.items() if "--dry-run" in parser._option_string_actions] == []
 
 
-@pytest.mark.parametrize(("earlier", "current"), RENAMED.items())
-def test_earlier_name_has_the_same_handler_and_arguments(earlier: str, current: str) -> None:
-    assert earlier not in LISTED
-    assert find_parser(earlier) is COMMANDS[current]
-
-
-def test_every_released_command_leads_to_a_listed_one() -> None:
-    unlisted = {name for name in released()["commands"] if name and find_parser(name) not in LISTED.values()}
-    assert unlisted == {
-        "cluster node-list-step",
-        "cluster replacement-step",
-        "monitoring silence end",
-        "monitoring tell",
+def test_only_the_applications_own_commands_and_options_are_hidden() -> None:
+    parsers = {"": TOP, **LISTED}
+    commands = {
+        f"{path} {name}".strip()
+        for path, parser in parsers.items()
+        for name in (parser.commands.choices if parser.commands else ())
     }
-    for earlier, current in {
-        "monitoring silence end": "monitoring silence delete",
-        "monitoring tell": "monitoring receiver set",
-    }.items():
-        assert find_parser(earlier).get_default("handler") == COMMANDS[current].get_default("handler")
+    assert commands - LISTED.keys() == {"cluster node-list-step", "cluster replacement-step"}
+    options = {
+        option
+        for parser in parsers.values()
+        for option, action in parser._option_string_actions.items()
+        if action.help == argparse.SUPPRESS
+    }
+    assert options == {"--page", "--health-probe"}
+
+
+def test_no_command_has_a_second_name() -> None:
+    assert [name for name, parser in LISTED.items() if parser.prog != f"nasclustergui {name}"] == []
 
 
 def test_every_top_level_command_is_in_one_section_of_the_help() -> None:
@@ -256,6 +173,9 @@ def test_every_top_level_command_is_in_one_section_of_the_help() -> None:
         ("gluster vol info", "Did you mean “volume”?"),
         ("gluster v status", "Did you mean “volume”?"),
         ("vol info", "Did you mean “gluster volume”, “docker volume”"),
+        ("k3s pods", "Did you mean “pod”?"),
+        ("scaling install", "Did you mean “engine install”?"),
+        ("etcd put a b --dry", "Did you mean “--dry-run”?"),
         ("etcd put a b --dryrun", "Did you mean “--dry-run”?"),
         ("etcd put a -5MB", "must come after “--”"),
         ("xyzzy", "invalid choice: 'xyzzy' (choose from"),

@@ -107,7 +107,7 @@ def test_later_option_wins_and_defaults_do_not_override() -> None:
         ["gluster", "volume", "create", "x"],
         ["gluster", "volume", "stop", "x", "--yes", "--dry-run"],
         ["--language", "xx"],
-        ["audit", "show", "-n", "x"],
+        ["audit", "list", "-n", "x"],
     ],
 )
 def test_usage_errors_exit_with_status_2(words: list[str], capsys: pytest.CaptureFixture[str]) -> None:
@@ -257,10 +257,10 @@ def test_audit_verify_and_show(home: Path, capsys: pytest.CaptureFixture[str]) -
         )
     assert program.main(["audit", "verify"]) == Exit.OK
     assert "3 entries, intact" in capsys.readouterr().out
-    assert program.main(["audit", "show", "--cluster", "lab", "-n", "1"]) == Exit.OK
+    assert program.main(["audit", "list", "--cluster", "lab", "-n", "1"]) == Exit.OK
     (line,) = capsys.readouterr().out.splitlines()
     assert line.endswith("node1  result  undo  $ gluster stop v2")
-    program.main(["audit", "show", "--json", "--cluster", "other"])
+    program.main(["audit", "list", "--json", "--cluster", "other"])
     assert [entry["step"] for entry in json.loads(capsys.readouterr().out)] == [1]
     log.path.write_text(log.path.read_text().replace("v1", "v9"))
     assert program.main(["audit", "verify"]) == Exit.FAILED

@@ -156,7 +156,7 @@ def f():
 
 def test_argparse_messages_are_translated(german: None, capsys) -> None:
     with pytest.raises(SystemExit):
-        build_parser().parse_args(["audit", "show", "--number"])
+        build_parser().parse_args(["audit", "list", "--number"])
     said = capsys.readouterr().err
     assert said.startswith("Aufruf: nasclustergui")
     assert "Fehler: Argument -n/--number: genau ein Wert erwartet" in said

@@ -19,14 +19,3 @@ def test_commands_are_listed_with_their_own_arguments() -> None:
     assert "- `--in TIME`: start after this delay" in section
     assert "options for changes" in section
     assert "--dry-run" not in section
-
-
-def test_earlier_names_are_not_listed() -> None:
-    page = render_page("en")
-    for current, earlier in [
-        ("scaling resume", "scaling go-on"),
-        ("monitoring receiver set", "monitoring tell"),
-        ("--retention-size", "--room"),
-    ]:
-        assert current in page
-        assert earlier not in page

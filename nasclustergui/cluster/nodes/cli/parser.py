@@ -45,7 +45,6 @@ def add_node_commands(commands: CommandGroup) -> None:
         "simulate-failure",
         _("simulate the failure of nodes or disks; changes nothing"),
         "cluster.impact.cli:simulate",
-        aliases=("what-if",),
     )
     simulate.add_argument(
         "names",
@@ -210,7 +209,6 @@ def _add_join_commands(commands: CommandGroup) -> None:
             _("undo the join of a node that has no bricks and is not an etcd member"),
             "cluster.membership.cli.join:undo_join",
             runs_plan=True,
-            aliases=("take-out",),
         )
     )
     heartbeat = commands.subgroup("heartbeat", _("manage the service that registers a node in etcd or Consul"))

@@ -14,13 +14,12 @@ def add(parser: argparse.ArgumentParser) -> None:
     across_subsystems.add_command("protection", _("show how each volume and share is protected"), "cli:show_protection")
     commands.add_command("list", _("list the backup jobs and their status"), "show:list_jobs")
     commands.add_command("show", _("show a job's settings and recent runs"), "show:show_job", job)
-    commands.add_list_command("disk", _("list the disks that can be a target"), "show:list_disks", plural="disks")
+    commands.add_list_command("disk", _("list the disks that can be a target"), "show:list_disks")
     for name, text in {
         "create": _("create a backup job and its repository"),
         "set": _("change a backup job; omitted options keep their values"),
     }.items():
-        aliases = ("edit",) if name == "set" else ()
-        command = across_subsystems.add_command(name, text, "cli:save_job", job, runs_plan=True, aliases=aliases)
+        command = across_subsystems.add_command(name, text, "cli:save_job", job, runs_plan=True)
         _add_job_options(command)
         _add_target_options(command, is_required=name == "create")
         _add_retention_options(command)

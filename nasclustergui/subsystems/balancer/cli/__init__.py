@@ -35,7 +35,6 @@ def add(parser: argparse.ArgumentParser) -> None:
             "run:change",
             name,
             runs_plan=True,
-            aliases=("change",),
         )
     )
     commands.add_command(
@@ -95,7 +94,6 @@ def _add_spec_options(parser: argparse.ArgumentParser) -> None:
     group.add_argument("--timeout", dest="timeouts", action="append", metavar="TIMEOUT", help=text)
     text = _("comment to write above the section in haproxy.cfg")
     group.add_argument("--comment", metavar="TEXT", help=text)
-    group.add_argument("--why", dest="comment", help=argparse.SUPPRESS)  # earlier name of --comment
 
 
 def _add_server_commands(commands: CommandGroup, names: dict[str, str]) -> None:
@@ -118,9 +116,9 @@ def _add_server_commands(commands: CommandGroup, names: dict[str, str]) -> None:
 
 def _add_version_commands(commands: CommandGroup) -> None:
     change = partial(commands.add_command, runs_plan=True)
-    change("confirm", _("confirm the pending configuration"), "run:confirm", aliases=("keep",))
-    change("rollback", _("roll back the pending configuration"), "run:rollback", aliases=("revert",))
-    commands.add_list_command("version", _("list the previous configurations"), "run:versions", plural="versions")
+    change("confirm", _("confirm the pending configuration"), "run:confirm")
+    change("rollback", _("roll back the pending configuration"), "run:rollback")
+    commands.add_list_command("version", _("list the previous configurations"), "run:versions")
     version = {"version": _("a version from “balancer version list”")}
     change("restore", _("restore a previous configuration, pending confirmation"), "run:restore", version)
     drift = change(
@@ -160,24 +158,21 @@ def _add_service_commands(commands: CommandGroup) -> None:
         "frontend",
         _("show the sessions, limits and requests of each frontend"),
         "statistics:frontends",
-        plural="frontends",
     )
     commands.add_list_command(
         "queue",
         _("show the queues, retries and downtime of load balancers and servers"),
         "statistics:queues",
-        plural="queues",
     )
     commands.add_list_command(
         "certificate",
         _("list the TLS certificates in use and their expiry dates"),
         "statistics:certificates",
-        plural="certificates",
     )
 
 
 def _add_vip_commands(commands: CommandGroup) -> None:
-    vips = commands.subgroup("vip", _("manage virtual IPs"), aliases=("address",))
+    vips = commands.subgroup("vip", _("manage virtual IPs"))
     name = {"name": _("the name of the virtual IP")}
     vips.add_command("list", _("list the virtual IPs and the nodes that hold them"), "run:list_vips")
     vips.add_show_command(_("show a virtual IP"), "run:list_vips")
@@ -191,9 +186,8 @@ def _add_vip_commands(commands: CommandGroup) -> None:
     set_vip.add_argument("nodes", nargs="+", metavar="NODE", help=_("the nodes that may hold it, preferred node first"))
     text = _("VRRP router ID, 1 to 255 (default: the current or an unused one)")
     set_vip.add_argument("--router-id", type=int, default=0, metavar="N", help=text)
-    set_vip.add_argument("--number", dest="router_id", type=int, default=0, help=argparse.SUPPRESS)  # earlier name
     change("delete", _("delete a virtual IP from all nodes"), "run:delete_vip", name)
     text = _("simulate a failure of the node that holds the virtual IP and measure the outage")
-    change("test-failover", text, "run:failover_test", name, aliases=("drill",))
+    change("test-failover", text, "run:failover_test", name)
     target = {"node": _("the target node")}
-    change("move", _("move a virtual IP to another node"), "run:move_vip", name | target, aliases=("switch",))
+    change("move", _("move a virtual IP to another node"), "run:move_vip", name | target)

@@ -22,7 +22,7 @@ def _add_reading_commands(commands: CommandGroup) -> None:
     commands.add_command("status", _("show health, quorum, placement groups and pools"), "cli.show:show_status")
     commands.add_command("health", _("explain each failing health check"), "cli.show:show_health")
     commands.add_list_command(
-        "daemon", _("list monitors, managers, metadata servers and gateways"), "cli.show:list_daemons", plural="daemons"
+        "daemon", _("list monitors, managers, metadata servers and gateways"), "cli.show:list_daemons"
     )
     commands.add_command("filesystems", _("list the CephFS file systems"), "cli.show:list_file_systems")
     add_nested(
@@ -30,7 +30,6 @@ def _add_reading_commands(commands: CommandGroup) -> None:
         "list",
         _("list the OSDs by rack and host"),
         "cli.show:list_osds",
-        aliases=("tree",),
         group_help=_("manage OSDs"),
     )
     add_nested("pool", "list", _("list the pools"), "cli.show:list_pools", group_help=_("manage pools"))

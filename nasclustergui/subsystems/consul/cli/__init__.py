@@ -22,9 +22,7 @@ def add(parser: argparse.ArgumentParser) -> None:
 def _add_queries(commands: CommandGroup) -> None:
     def add_list(name: str, text: str, group_help: str = "") -> argparse.ArgumentParser:
         plural = f"{name}s"
-        parser = commands.add_list_command(
-            name, text, f"cli.queries:list_{plural}", plural=plural, group_help=group_help
-        )
+        parser = commands.add_list_command(name, text, f"cli.queries:list_{plural}", group_help=group_help)
         add_datacenter_option(parser)
         return parser
 
@@ -36,9 +34,7 @@ def _add_queries(commands: CommandGroup) -> None:
         parser.add_argument("service", nargs="?", metavar="SERVICE", default="", help=_("show only this service"))
         parser.add_argument("--failing", action="store_true", help=_("show only what is not passing"))
     add_list("session", _("list the sessions and the keys that they lock"), _("list and end sessions"))
-    commands.add_list_command(
-        "datacenter", _("list the datacenters"), "cli.queries:list_datacenters", plural="datacenters"
-    )
+    commands.add_list_command("datacenter", _("list the datacenters"), "cli.queries:list_datacenters")
     login = commands.add_command("login", _("check an ACL token and store it in the keyring"), "cli.login:log_in")
     login.add_argument(
         "--token-file", metavar="FILE", default="", help=_("read the token from this file, or - for standard input")

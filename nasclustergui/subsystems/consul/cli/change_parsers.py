@@ -24,7 +24,6 @@ def add_commands(commands: CommandGroup) -> None:
         handler="cli.changes:destroy_session",
         positionals=session,
         runs_plan=True,
-        moved_from="destroy-session",
     )
     add_datacenter_option(destroy)
     _add_snapshot_commands(commands)

@@ -7,21 +7,6 @@ from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.docker.cli import stack_parser
 from nasclustergui.subsystems.docker.flags import FORM_FLAGS
 
-# Earlier names of commands. They keep working, but are not listed.
-_ALIASES = {
-    "service set": ("update", "change"),
-    "service delete": ("remove",),
-    "container delete": ("remove",),
-    "network delete": ("remove",),
-    "secret delete": ("remove",),
-    "config delete": ("remove",),
-    "volume delete": ("remove",),
-    "service rebalance": ("spread",),
-    "swarm rotate-tokens": ("rotate",),
-    "swarm force-new-cluster": ("rescue",),
-    "container convert": ("adopt",),
-}
-
 
 def add(parser: argparse.ArgumentParser) -> None:
     commands = CommandGroup(
@@ -45,7 +30,6 @@ def add(parser: argparse.ArgumentParser) -> None:
             handler="run:change",
             positionals=_positional_help(*options, action=action),
             runs_plan=True,
-            aliases=_ALIASES.get(f"{kind} {action}", ()),
             group_help=group_help,
         )
     _add_commands_with_options(commands)
@@ -131,7 +115,6 @@ def _add_commands_with_options(commands: CommandGroup) -> None:
                 "run:create_or_update_service",
                 _positional_help("service", action=action),
                 runs_plan=True,
-                aliases=_ALIASES.get(f"service {action}", ()),
             )
         )
     text = _("convert a container to a swarm service; the container is stopped and kept")
@@ -143,7 +126,6 @@ def _add_commands_with_options(commands: CommandGroup) -> None:
             handler="run:convert_container",
             positionals=_positional_help("name"),
             runs_plan=True,
-            aliases=_ALIASES["container convert"],
         )
     )
     scale = services.add_command(
@@ -155,7 +137,6 @@ def _add_commands_with_options(commands: CommandGroup) -> None:
         _("rebalance tasks evenly across the nodes"),
         "run:change",
         runs_plan=True,
-        aliases=_ALIASES["service rebalance"],
     )
     rebalance.add_argument("services", nargs="*", metavar="SERVICE", help=_("the services to rebalance (default: all)"))
     label = commands.add_nested_command(

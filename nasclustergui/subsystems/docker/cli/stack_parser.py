@@ -11,7 +11,7 @@ def add_commands(commands: CommandGroup) -> None:
     text = _("roll back the last change of each service in a stack")
     stacks.add_command("rollback", text, "stack:rollback", name, runs_plan=True)
     text = _("stop and delete a stack's services; volumes are kept")
-    stacks.add_command("delete", text, "stack:remove", name, runs_plan=True, aliases=("remove",))
+    stacks.add_command("delete", text, "stack:remove", name, runs_plan=True)
 
     source = {"file": _("a file, or “-” for standard input"), "stack": _("the name of a new or existing stack")}
     deploy = stacks.add_command(

@@ -15,4 +15,4 @@ def run_txn(store: EtcdHandle, command: Command, job: Job) -> Result:
 
 
 # The functions that run a step's command, selected by its first arguments.
-COMMAND_RUNNERS = {("txn",): run_txn, ("etcd", "export"): run_export, ("etcd", "del-prefix"): run_delete}
+COMMAND_RUNNERS = {("txn",): run_txn, ("etcd", "export"): run_export, ("etcd", "delete-prefix"): run_delete}

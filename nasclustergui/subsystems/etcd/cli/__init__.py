@@ -64,7 +64,6 @@ def _add_key_commands(commands: CommandGroup) -> None:
         "cli.keys:delete",
         key,
         runs_plan=True,
-        aliases=("del",),
     )
     find = commands.add_command("find", _("search all keys for a text"), "cli.keys:find")
     arguments.add_find_arguments(find)
@@ -98,19 +97,14 @@ def _add_change_commands(commands: CommandGroup) -> None:
     export.add_argument("--revision", type=int, default=0, metavar="N", help=_("use the state at revision N"))
     import_ = commands.add_command("import", _("import keys from a file"), "cli.keys:import_file", runs_plan=True)
     arguments.add_import_arguments(import_)
-    import_.add_argument("--equal", dest="delete_extra", action="store_true", help=argparse.SUPPRESS)  # earlier name
     text = _("back up and delete all keys under a prefix")
-    delete = commands.add_command(
-        "delete-prefix", text, "cli.keys:delete_prefix", prefix, runs_plan=True, aliases=("del-prefix",)
-    )
+    delete = commands.add_command("delete-prefix", text, "cli.keys:delete_prefix", prefix, runs_plan=True)
     arguments.add_delete_prefix_arguments(delete)
 
 
 def _add_member_commands(commands: CommandGroup) -> None:
     members = commands.subgroup("member", _("list, add, remove or promote members"))
-    commands.add_list_command(
-        "member", _("list the members and the fault tolerance"), "members.cli:members", plural="members"
-    )
+    commands.add_list_command("member", _("list the members and the fault tolerance"), "members.cli:members")
     member = {"member": _("node, member name or member ID")}
     add_parser = members.add_command(
         "add", _("add a member to the member list"), "members.cli:member_add", runs_plan=True
@@ -144,9 +138,7 @@ def _add_member_commands(commands: CommandGroup) -> None:
     save.add_argument("file", metavar="FILE", help=_("a new file on this workstation"))
     save.add_argument("--member", metavar="MEMBER", default="", help=_("the member to take the snapshot from"))
     text = _("free up space in a full database")
-    recover = commands.subgroup(
-        "recover", _("recover from a full database, a failed member or lost quorum"), aliases=("rescue",)
-    )
+    recover = commands.subgroup("recover", _("recover from a full database, a failed member or lost quorum"))
     _add_keep_option(
         recover.add_command("nospace", text, "members.cli:recover_nospace", runs_plan=True),
         default=0,
@@ -159,9 +151,7 @@ def _add_member_commands(commands: CommandGroup) -> None:
         runs_plan=True,
     )
     text = _("force a new cluster from one member after quorum is permanently lost")
-    recover.add_command(
-        "force-new-cluster", text, "members.cli:force_new_cluster", member, aliases=("majority",), runs_plan=True
-    )
+    recover.add_command("force-new-cluster", text, "members.cli:force_new_cluster", member, runs_plan=True)
 
 
 def _add_keep_option(parser: argparse.ArgumentParser, default: int = DEFAULT_KEPT_REVISIONS) -> None:
@@ -169,7 +159,7 @@ def _add_keep_option(parser: argparse.ArgumentParser, default: int = DEFAULT_KEP
 
 
 def _add_cluster_lock_commands(commands: CommandGroup) -> None:
-    add_cluster_lock_commands(commands, aliases=("operation",))
+    add_cluster_lock_commands(commands)
 
 
 def _add_coordination_commands(commands: CommandGroup) -> None:
@@ -180,9 +170,7 @@ def _add_coordination_commands(commands: CommandGroup) -> None:
     text = _("revoke a lease and delete its keys")
     revoke = leases.add_command("revoke", text, "coordination.cli:revoke", runs_plan=True)
     revoke.add_argument("lease", metavar="ID", help=_("lease ID, as shown by list"))
-    keep = leases.add_command(
-        "keep-alive", _("keep a lease alive until Ctrl-C"), "coordination.cli:keep_alive", aliases=("keep",)
-    )
+    keep = leases.add_command("keep-alive", _("keep a lease alive until Ctrl-C"), "coordination.cli:keep_alive")
     keep.add_argument("lease", metavar="ID", help=_("lease ID, as shown by list"))
     lock = commands.add_command(
         "lock", _("hold a lock until Ctrl-C or until the command exits"), "coordination.cli:lock"
@@ -211,11 +199,9 @@ def _add_coordination_commands(commands: CommandGroup) -> None:
     )
     observe.add_argument("name", metavar="NAME", help=_("election name"))
     observe.add_argument("--once", action="store_true", help=_("show only the current leader"))
-    commands.add_list_command(
-        "service", _("list the registered services"), "coordination.cli:services", plural="services"
-    )
+    commands.add_list_command("service", _("list the registered services"), "coordination.cli:services")
     heartbeats = commands.add_list_command(
-        "heartbeat", _("show the last heartbeat of each node"), "coordination.cli:heartbeats", plural="heartbeats"
+        "heartbeat", _("show the last heartbeat of each node"), "coordination.cli:heartbeats"
     )
     heartbeats.add_argument(
         "--watch", metavar="SECONDS", type=float, default=0.0, help=_("observe for this long before reporting")
@@ -228,9 +214,7 @@ def _add_access_commands(commands: CommandGroup) -> None:
     users = commands.subgroup("user", _("manage etcd users"))
     users.add_command("list", _("list users and their permissions"), "access.cli:user_list")
     users.add_show_command(_("show a user's roles and permissions"), "access.cli:user_list", "USER")
-    add_parser = users.add_command(
-        "create", _("add a user"), "access.cli:user_add", user, runs_plan=True, aliases=("add",)
-    )
+    add_parser = users.add_command("create", _("add a user"), "access.cli:user_add", user, runs_plan=True)
     add_parser.add_argument(
         "--no-password", action="store_true", help=_("create a user who logs in by client certificate")
     )
@@ -246,7 +230,7 @@ def _add_access_commands(commands: CommandGroup) -> None:
     roles = commands.subgroup("role", _("manage etcd roles"))
     roles.add_command("list", _("list roles and their permissions"), "access.cli:role_list")
     roles.add_show_command(_("show a role's permissions and users"), "access.cli:role_list", "ROLE")
-    roles.add_command("create", _("add a role"), "access.cli:role_add", role, runs_plan=True, aliases=("add",))
+    roles.add_command("create", _("add a role"), "access.cli:role_add", role, runs_plan=True)
     roles.add_command("delete", _("delete a role"), "access.cli:role_delete", role, runs_plan=True)
     text = _("grant a role access to keys")
     grant = roles.add_command("grant-permission", text, "access.cli:role_grant", role, runs_plan=True)
@@ -266,7 +250,7 @@ def _add_access_commands(commands: CommandGroup) -> None:
     )
     auth.add_command("disable", _("disable authentication"), "access.cli:auth_disable", runs_plan=True)
     text = _("show the certificates of the endpoints and the profile")
-    commands.add_list_command("certificate", text, "access.cli:certs", plural="certs")
+    commands.add_list_command("certificate", text, "access.cli:certs")
 
 
 def _add_range_arguments(parser: argparse.ArgumentParser) -> None:

@@ -29,7 +29,6 @@ def add(parser: argparse.ArgumentParser) -> None:
     _add_verify_command(volume)
     _add_benchmark_commands(volume)
     _add_peer_commands(_add_group(subparsers, "peer", _("manage peers: list, probe, detach, repair …")))
-    subparsers.choices["pool"] = subparsers.choices["peer"]  # for GlusterFS's own `pool list`
     _add_snapshot_commands(_add_group(subparsers, "snapshot", _("manage snapshots: list, create, restore, schedule …")))
     _add_thin_pool_commands(_add_group(subparsers, "thin-pool", _("manage the LVM thin pools below the bricks")))
     _add_guard_commands(_add_group(subparsers, "guard", _("keep bricks from losing writes unnoticed")))
@@ -56,7 +55,7 @@ def _add_volume_command(
 
 def _add_volume_commands(group: CommandGroup) -> None:
     group.add_command("list", _("list all volumes"), "volumes.cli:run")
-    show = group.add_command("show", _("show a volume and its bricks"), "volumes.cli:run", aliases=("info",))
+    show = group.add_command("show", _("show a volume and its bricks"), "volumes.cli:run")
     status = group.add_command("status", _("list the bricks with their processes and free space"), "volumes.cli:status")
     for parser in (show, status):
         parser.add_argument("name", nargs="?", default="all", metavar="NAME", help=_("volume name (default: all)"))
@@ -146,7 +145,6 @@ def _add_brick_commands(group: CommandGroup) -> None:
     for parser in (failed_disk, replace, reset):
         parser.add_argument("--set-aside", action="store_true", help=set_aside_help)
         parser.add_argument("--accept-risk", action="store_true", help=risk_help)
-        parser.add_argument("--accept-unwise", action="store_true", dest="accept_risk", help=argparse.SUPPRESS)
         parser.add_argument("--lose-only-copy", action="store_true", help=lose_help)
 
 
@@ -283,9 +281,9 @@ def _add_benchmark_commands(group: CommandGroup) -> None:
 
 
 def _add_peer_commands(group: CommandGroup) -> None:
-    group.add_command("list", _("show all peers, querying each one directly"), "peers.cli:status", aliases=("status",))
+    group.add_command("list", _("show all peers, querying each one directly"), "peers.cli:status")
     group.add_show_command(_("show a peer"), "peers.cli:status")
-    group.add_command("diagnose", _("diagnose why a peer is rejected"), "peers.cli:diagnose", aliases=("doctor",))
+    group.add_command("diagnose", _("diagnose why a peer is rejected"), "peers.cli:diagnose")
     text = _("add a host to the pool, or add another name for a peer")
     probe = group.add_command("probe", text, "peers.cli:probe", runs_plan=True)
     probe.add_argument("host", metavar="HOST", help=_("host name or address"))
@@ -293,7 +291,7 @@ def _add_peer_commands(group: CommandGroup) -> None:
     detach.add_argument("host", metavar="HOST", help=_("the peer's host name in the pool"))
     detach.add_argument("force", nargs="?", choices=["force"], help=_("detach a peer that is permanently offline"))
     text = _("repair a rejected peer with the configuration that most peers have")
-    repair = group.add_command("repair", text, "peers.cli:repair", runs_plan=True, aliases=("mend",))
+    repair = group.add_command("repair", text, "peers.cli:repair", runs_plan=True)
     repair.add_argument("host", metavar="NODE", help=_("the rejected node"))
     restart = group.add_command("restart", _("restart a hung glusterd"), "peers.cli:restart", runs_plan=True)
     restart.add_argument("host", metavar="NODE", help=_("the node on which glusterd is hung"))
@@ -307,12 +305,12 @@ def _add_snapshot_commands(group: CommandGroup) -> None:
     text = _("show the limits and which volumes support snapshots")
     for parser in (
         group.add_command("list", _("list snapshots"), "snapshots.cli:show_list"),
-        group.add_command("limits", text, "snapshots.cli:show_info", aliases=("info",)),
+        group.add_command("limits", text, "snapshots.cli:show_info"),
     ):
         parser.add_argument(
             "volume", nargs="?", default="", metavar="VOLUME", help=_("restrict the output to this name")
         )
-    show = group.add_command("show", _("show a snapshot's bricks"), "snapshots.cli:show_status", aliases=("status",))
+    show = group.add_command("show", _("show a snapshot's bricks"), "snapshots.cli:show_status")
     group.add_command("schedules", _("list snapshot schedules"), "snapshots.cli:show_schedules")
 
     def change(name: str, text: str) -> argparse.ArgumentParser:

@@ -34,8 +34,6 @@ INCONCLUSIVE_CAUSES = frozenset({HealCause.HEALING, HealCause.UNKNOWN})  # cause
 
 def run(session: Session, options: Namespace) -> Exit:
     form = " ".join(options.form)
-    if form == "doctor":  # an earlier name
-        form = "diagnose"
     if form not in ("", "full", "info", "info summary", "diagnose"):
         text = _("The volume name can only be followed by “full”, “info”, “info summary” or “diagnose”.")
         raise InvalidInput(text, field="form")

@@ -37,7 +37,7 @@ from nasclustergui.subsystems.gluster.rebalance.read import survey_with_stale_ch
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.volumes import plans
 
-ACTIONS = ("start", "stop", "status", "repair", "mend")  # "mend" is an earlier name of "repair"
+ACTIONS = ("start", "stop", "status", "repair")
 EstimatesByNode = dict[str, ProgressEstimate]
 
 

@@ -18,7 +18,7 @@ def add(parser: argparse.ArgumentParser) -> None:
 
 def _add_list_commands(commands: CommandGroup) -> None:
     handler = "cli.queries:list_objects"
-    commands.add_list_command("node", _("list the Kubernetes nodes"), handler, plural="nodes").set_defaults(
+    commands.add_list_command("node", _("list the Kubernetes nodes"), handler, listing="nodes").set_defaults(
         namespace=""
     )
     for name, text in {
@@ -29,7 +29,7 @@ def _add_list_commands(commands: CommandGroup) -> None:
         "config": _("list config maps and secrets, without their values"),
         "event": _("list the latest Kubernetes events"),
     }.items():
-        add_namespace_option(commands.add_list_command(name, text, handler, plural=f"{name}s"))
+        add_namespace_option(commands.add_list_command(name, text, handler, listing=f"{name}s"))
 
 
 def _add_object_commands(commands: CommandGroup) -> None:

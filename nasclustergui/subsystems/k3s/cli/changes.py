@@ -65,11 +65,9 @@ def _add_manifest_commands(commands: CommandGroup) -> None:
 def _add_host_commands(commands: CommandGroup) -> None:
     commands.subgroup("certificate", _("list and renew the nodes' certificates"))
     text = _("show when the nodes' certificates expire")
-    commands.add_list_command("certificate", text, "hosts.cli:certificates", plural="certificates")
+    commands.add_list_command("certificate", text, "hosts.cli:certificates")
     text = _("renew expiring certificates by restarting K3s")
-    commands.add_nested_command(
-        "certificate", "renew", text, "hosts.cli:renew_certificates", runs_plan=True, moved_from="renew-certificates"
-    )
+    commands.add_nested_command("certificate", "renew", text, "hosts.cli:renew_certificates", runs_plan=True)
     snapshot = commands.add_command(
         "snapshot", _("save the datastore and the token on a server"), "hosts.cli:snapshot", runs_plan=True
     )

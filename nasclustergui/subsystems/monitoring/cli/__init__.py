@@ -27,7 +27,7 @@ def add(parser: argparse.ArgumentParser) -> None:
         "target": _("list the scrape targets and their errors"),
         "alert": _("list pending and firing alerts"),
     }.items():
-        commands.add_list_command(name, text, "run:show_list", plural=f"{name}s")
+        commands.add_list_command(name, text, "run:show_list", listing=f"{name}s")
     query = commands.add_command(
         "query", _("run a PromQL query"), "run:query", {"query": _("a PromQL expression, such as up")}
     )
@@ -59,21 +59,19 @@ def add(parser: argparse.ArgumentParser) -> None:
 def _add_rule_commands(commands: CommandGroup) -> None:
     name = {"name": _("the name of the rule")}
     rules = commands.subgroup("rule", _("manage alert rules"))
-    commands.add_list_command("rule", _("list the alert rules"), "run:show_list", plural="rules")
+    commands.add_list_command("rule", _("list the alert rules"), "run:show_list", listing="rules")
     rules.add_show_command(_("show an alert rule"), "run:show_list").set_defaults(listing="rules")
     subcommand = rules.add_command
-    _add_rule_options(subcommand("create", _("add a rule"), "run:save_rule", name, runs_plan=True, aliases=("add",)))
+    _add_rule_options(subcommand("create", _("add a rule"), "run:save_rule", name, runs_plan=True))
     text = _("change the given settings and keep the rest")
-    _add_rule_options(subcommand("set", text, "run:save_rule", name, runs_plan=True, aliases=("change",)))
-    preview = subcommand(
-        "preview", _("show when an existing or new rule would have fired"), "run:preview_rule", name, aliases=("try",)
-    )
+    _add_rule_options(subcommand("set", text, "run:save_rule", name, runs_plan=True))
+    preview = subcommand("preview", _("show when an existing or new rule would have fired"), "run:preview_rule", name)
     preview.add_argument(
         "--days", type=non_negative_int, default=7, metavar="N", help=_("check the last N days (default: 7)")
     )
     _add_rule_options(preview)
     text = _("delete a rule, or reset a built-in rule to its defaults")
-    subcommand("delete", text, "run:remove_rule", name, runs_plan=True, aliases=("remove",))
+    subcommand("delete", text, "run:remove_rule", name, runs_plan=True)
 
 
 def _add_rule_options(parser: argparse.ArgumentParser) -> None:
@@ -100,10 +98,10 @@ def _add_rule_options(parser: argparse.ArgumentParser) -> None:
 
 def _add_silence_commands(commands: CommandGroup) -> None:
     silences = commands.subgroup("silence", _("suppress notifications temporarily"))
-    commands.add_list_command("silence", _("list silences and acknowledgements"), "run:show_list", plural="silences")
+    commands.add_list_command("silence", _("list silences and acknowledgements"), "run:show_list", listing="silences")
     silences.add_show_command(_("show a silence"), "run:show_list", "ID").set_defaults(listing="silences")
     subcommand = partial(silences.add_command, runs_plan=True)
-    add = subcommand("create", _("silence some or all problems"), "run:add_silence", aliases=("add",))
+    add = subcommand("create", _("silence some or all problems"), "run:add_silence")
     text = _("a rule name or a prefix of problem keys, such as gluster/data/")
     add.add_argument("about", nargs="*", metavar="PROBLEM", help=text)
     add.add_argument(
@@ -128,26 +126,18 @@ def _add_silence_commands(commands: CommandGroup) -> None:
     text = _("end a silence or an acknowledgement")
     silence = {"id": _("the ID shown by “monitoring silence list”")}
     subcommand("delete", text, "run:end_silence", silence)
-    # The earlier name is not an alias, because with --ensure it still fails for a silence that has already ended.
-    subcommand("end", text, "run:end_silence", silence, hidden=True)
     arguments = {"problem": _("the problem's key, as shown by “status --json”")}
-    ack = commands.add_command(
-        "ack", _("acknowledge a problem"), "run:acknowledge", arguments, runs_plan=True, aliases=("care",)
-    )
+    ack = commands.add_command("ack", _("acknowledge a problem"), "run:acknowledge", arguments, runs_plan=True)
     ack.add_argument("--note", default="", metavar="TEXT", help=_("text shown to other administrators"))
 
 
 def _add_receiver_commands(commands: CommandGroup) -> None:
     receivers = commands.subgroup("receiver", _("configure where notifications are sent"))
-    commands.add_list_command(
-        "receiver", _("list the receivers of notifications"), "run:list_receivers", plural="receivers"
-    )
+    commands.add_list_command("receiver", _("list the receivers of notifications"), "run:list_receivers")
     receivers.add_show_command(_("show a named receiver"), "run:list_receivers")
     text = _("set the email and webhook receivers")
     _add_receiver_options(receivers.add_command("set", text, "run:set_receivers", runs_plan=True))
     _add_named_receiver_commands(commands)
-    # Earlier name
-    _add_receiver_options(commands.add_command("tell", text, "run:set_receivers", runs_plan=True, hidden=True))
     text = _("set up all that notifications need: Prometheus, smartd and the receivers; then send a test")
     notify = commands.add_command("notify", text, "run:set_up_notifications", runs_plan=True)
     _add_receiver_options(notify)
@@ -160,9 +150,7 @@ def _add_receiver_commands(commands: CommandGroup) -> None:
 def _add_named_receiver_commands(commands: CommandGroup) -> None:
     subcommand = partial(commands.add_nested_command, "receiver", runs_plan=True)
     name = {"name": _("the name of the receiver")}
-    add = subcommand(
-        "create", _("add a receiver for all alerts or for one severity"), "receivers:add", name, aliases=("add",)
-    )
+    add = subcommand("create", _("add a receiver for all alerts or for one severity"), "receivers:add", name)
     add.add_argument("--type", required=True, choices=tuple(map(str, ReceiverKind)), help=_("the service to notify"))
     change = subcommand("change", _("change the given settings and keep the rest"), "receivers:change", name)
     for parser in (add, change):
@@ -174,7 +162,7 @@ def _add_named_receiver_commands(commands: CommandGroup) -> None:
         parser.add_argument("--url-file", metavar="FILE", help=text)
         text = _("read the token for Telegram, ntfy or a webhook in the same way; “” removes it")
         parser.add_argument("--token-file", metavar="FILE", help=text)
-    subcommand("delete", _("remove a receiver and its secrets"), "receivers:remove", name, aliases=("remove",))
+    subcommand("delete", _("remove a receiver and its secrets"), "receivers:remove", name)
     nodes = {"source": _("the node to copy the secrets from"), "target": _("the node to copy the secrets to")}
     text = _("copy the receivers' secrets to another node; the setup does this when needed")
     copy = subcommand("copy-secrets", text, "receivers:copy_secrets", nodes)
@@ -246,13 +234,11 @@ def _add_setup_commands(commands: CommandGroup) -> None:
     setup.add_argument("--retention-size", metavar="SIZE", help=text)
     text = _("IP addresses or networks that may query Prometheus besides the nodes, separated by commas")
     setup.add_argument("--allow", metavar="ADDRESSES", help=text)
-    setup.add_argument("--room", dest="retention_size", metavar="SIZE", help=argparse.SUPPRESS)  # Earlier name
     commands.add_command(
         "sync-targets",
         _("sync the scrape targets with the cluster's current nodes"),
         "run:sync_targets",
         runs_plan=True,
-        aliases=("follow",),
     )
     commands.add_command(
         "remove", _("remove the Prometheus setup that the application manages"), "run:remove", runs_plan=True

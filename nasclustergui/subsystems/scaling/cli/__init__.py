@@ -28,7 +28,6 @@ def add(parser: argparse.ArgumentParser) -> None:
         _("show what a policy would have done in the last days"),
         "run:preview_policy",
         service,
-        aliases=("try",),
     )
     preview.add_argument(
         "--days", type=non_negative_number, default=1.0, metavar="N", help=_("check the last N days (default: 1)")
@@ -37,22 +36,20 @@ def add(parser: argparse.ArgumentParser) -> None:
     commands.add_command(
         "delete", _("delete a policy; the service keeps its replicas"), "run:delete_policy", service, runs_plan=True
     )
-    commands.add_command("pause", _("pause all scaling"), "run:pause", runs_plan=True, aliases=("stop",))
-    commands.add_command("resume", _("resume scaling after a pause"), "run:resume", runs_plan=True, aliases=("go-on",))
+    commands.add_command("pause", _("pause all scaling"), "run:pause", runs_plan=True)
+    commands.add_command("resume", _("resume scaling after a pause"), "run:resume", runs_plan=True)
     commands.add_list_command(
-        "decision", _("list the scaling decisions and their reasons"), "run:show_list", plural="decisions"
+        "decision", _("list the scaling decisions and their reasons"), "run:show_list", listing="decisions"
     )
     commands.subgroup("engine", _("list, install or remove the scaling engines"))
     commands.add_list_command(
-        "engine", _("list the scaling engines and show the leader"), "run:show_list", plural="engines"
+        "engine", _("list the scaling engines and show the leader"), "run:show_list", listing="engines"
     )
     for name, text in {
         "install": _("install or update the scaling engine on the given nodes (default: all swarm nodes)"),
         "remove": _("remove the scaling engine from the given nodes (default: all)"),
     }.items():
-        nodes = commands.add_nested_command(
-            "engine", name, text, "run:install_or_remove_engine", runs_plan=True, moved_from=name
-        )
+        nodes = commands.add_nested_command("engine", name, text, "run:install_or_remove_engine", runs_plan=True)
         nodes.add_argument("nodes", nargs="*", metavar="NODE", help=_("node names from the profile"))
 
 

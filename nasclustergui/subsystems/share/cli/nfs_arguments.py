@@ -20,7 +20,7 @@ def add_commands(commands: CommandGroup) -> None:
     create.add_argument("--owner", default="", help=owner_help)
     _add_settings(create)
     text = _("change the given settings of an export")
-    _add_settings(add("set", text, "nfs.cli:edit", name, runs_plan=True, aliases=("edit",)))
+    _add_settings(add("set", text, "nfs.cli:edit", name, runs_plan=True))
     owner = {"owner": _("UID:GID as on the clients, or “everyone”")}
     add("set-owner", _("set who may write to an export's directory"), "nfs.cli:set_owner", name | owner, runs_plan=True)
     add("delete", _("delete an export and keep its files"), "nfs.cli:delete", name, runs_plan=True)

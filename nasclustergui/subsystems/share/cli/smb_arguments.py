@@ -32,7 +32,7 @@ def _add_share_commands(commands: CommandGroup) -> None:
     _add_share_settings(create)
     add_bypass_option(create)
     text = _("change the given settings of an SMB share")
-    edit = commands.add_command("set", text, "smb.cli:edit", share, runs_plan=True, aliases=("edit",))
+    edit = commands.add_command("set", text, "smb.cli:edit", share, runs_plan=True)
     _add_share_settings(edit)
     add_bypass_option(edit)
     _add_keep_sessions_option(edit)
@@ -121,14 +121,12 @@ def _add_session_commands(commands: CommandGroup) -> None:
         "session",
         _("list the SMB sessions"),
         "sessions.cli:list_sessions",
-        plural="sessions",
         group_help=_("list and close SMB sessions"),
     )
     commands.add_list_command(
         "file",
         _("list the open files and their locks"),
         "sessions.cli:list_files",
-        plural="files",
         group_help=_("list and close open files"),
     )
     add_change = partial(
@@ -136,21 +134,17 @@ def _add_session_commands(commands: CommandGroup) -> None:
         positionals={"id": _("the ID from the list of sessions or open files")},
         runs_plan=True,
     )
-    add_change("session", "close", _("close an SMB session"), "sessions.cli:close_session", moved_from="close-session")
+    add_change("session", "close", _("close an SMB session"), "sessions.cli:close_session")
     text = _("close a file by disconnecting its client from the share")
-    add_change("file", "close", text, "sessions.cli:close_file", moved_from="close-file")
+    add_change("file", "close", text, "sessions.cli:close_file")
 
 
 def _add_node_commands(commands: CommandGroup) -> None:
     node = {"node": _("the node's name in the profile")}
     text = _("show CTDB's health and who holds each address")
-    commands.add_list_command(
-        "node", text, "ctdb.cli:list_nodes", plural="nodes", group_help=_("list and enable CTDB nodes")
-    )
+    commands.add_list_command("node", text, "ctdb.cli:list_nodes", group_help=_("list and enable CTDB nodes"))
     text = _("let a disabled or stopped CTDB node serve clients again")
-    commands.add_nested_command(
-        "node", "enable", text, "ctdb.cli:enable_node", node, runs_plan=True, moved_from="enable-node"
-    )
+    commands.add_nested_command("node", "enable", text, "ctdb.cli:enable_node", node, runs_plan=True)
     add_change = partial(commands.add_command, runs_plan=True)
     add_change("remount", _("remount the volumes of SMB shares without caches, node by node"), "remount.cli:remount")
     target = {"address": _("the floating address")} | node
@@ -172,9 +166,7 @@ def _add_user_commands(commands: CommandGroup) -> None:
     commands.subgroup("user").add_show_command(text, "users.list_cli:show_user")
     add_change = partial(commands.add_nested_command, "user", runs_plan=True)
     user = {"name": _("the user's name")}
-    add = add_change(
-        "create", _("add an SMB user with the same ID on all nodes"), "users.cli:add_user", user, aliases=("add",)
-    )
+    add = add_change("create", _("add an SMB user with the same ID on all nodes"), "users.cli:add_user", user)
     add.add_argument(
         "--group", action="append", default=[], metavar="NAME", help=_("add the user to this group; repeatable")
     )
@@ -232,9 +224,9 @@ def _add_group_commands(commands: CommandGroup) -> None:
     add_change = partial(
         commands.add_nested_command, "group", positionals={"name": _("the group's name")}, runs_plan=True
     )
-    add = add_change("create", _("add a group with the same ID on all nodes"), "users.cli:add_group", aliases=("add",))
+    add = add_change("create", _("add a group with the same ID on all nodes"), "users.cli:add_group")
     _add_id_option(add)
-    edit = add_change("set", _("add and remove members of a group"), "users.cli:edit_group", aliases=("edit",))
+    edit = add_change("set", _("add and remove members of a group"), "users.cli:edit_group")
     for parser, flag in ((add, "--member"), (edit, "--add")):
         parser.add_argument(flag, action="append", default=[], metavar="USER", help=_("add this member; repeatable"))
     edit.add_argument("--remove", action="append", default=[], metavar="USER", help=_("remove this member; repeatable"))

@@ -48,7 +48,7 @@ def filled_store(count: int = 300) -> HistoryStore:
 
 def run(store: HistoryStore, plan: Plan, job: Job | None = None) -> list[str]:
     """Run all steps in order and return their output."""
-    runs = {"export": run_export, "del-prefix": run_delete}
+    runs = {"export": run_export, "delete-prefix": run_delete}
     printed = []
     for step in plan.steps:
         words = step.command.argv

@@ -90,25 +90,6 @@ def run(session: Any, line: str) -> Exit:
     return Exit(getattr(import_module(module), function)(session, options))
 
 
-@pytest.mark.parametrize(
-    ("old", "new"),
-    [
-        ("keep", "confirm"),
-        ("revert", "rollback"),
-        ("address list", "vip list"),
-        ("address delete front", "vip delete front"),
-        ("address drill front", "vip test-failover front"),
-        ("address switch front node2", "vip move front node2"),
-        ("address set front 10.0.0.9/24 node1 --number 7", "vip set front 10.0.0.9/24 node1 --router-id 7"),
-        ("address set front 10.0.0.9/24 node1", "vip set front 10.0.0.9/24 node1 --router-id 0"),
-        ("change web --why shop", "change web --comment shop"),
-    ],
-)
-def test_earlier_spelling_is_an_alias(old: str, new: str) -> None:
-    parser = subsystem_parser(cli.add)
-    assert parser.parse_args(old.split()) == parser.parse_args(new.split())
-
-
 def test_list_and_show_commands(session: FakeSession, capsys: pytest.CaptureFixture[str]) -> None:
     def output() -> str:
         return " ".join(capsys.readouterr().out.split())
@@ -156,7 +137,7 @@ def test_preset_prints_its_limitations(session: FakeSession, capsys: pytest.Capt
 
 
 def test_change_keeps_unspecified_settings(session: FakeSession) -> None:
-    run(session, "change web-ui --balance leastconn --yes")
+    run(session, "set web-ui --balance leastconn --yes")
     file = session.ran[0][1].stdin.decode()
     assert "balance leastconn" in file
     assert "option httpchk GET /health" in file
@@ -164,8 +145,8 @@ def test_change_keeps_unspecified_settings(session: FakeSession) -> None:
 
 
 def test_persistence_and_redirect_can_be_disabled(session: FakeSession) -> None:
-    run(session, "change web-ui --sticky cookie --certificate /a.pem --bind :80 --bind :443 --redirect --dry-run")
-    run(session, "change web-ui --sticky no --no-redirect --balance leastconn --yes")
+    run(session, "set web-ui --sticky cookie --certificate /a.pem --bind :80 --bind :443 --redirect --dry-run")
+    run(session, "set web-ui --sticky no --no-redirect --balance leastconn --yes")
     assert b"redirect" not in session.ran[0][1].stdin
 
 
@@ -207,14 +188,14 @@ def test_failover_test_result_is_printed(session: FakeSession, capsys: pytest.Ca
 
 
 def test_previous_configuration_is_restored(session: FakeSession, capsys: pytest.CaptureFixture[str]) -> None:
-    run(session, "versions --json")
+    run(session, "version list --json")
     assert json.loads(capsys.readouterr().out) == [{"id": "abc123", "at": 1000.0, "title": "Create load balancer dav"}]
     run(session, "restore abc123 --yes")
     assert session.ran[0][1].stdin == FILE + b"# abc123\n"
 
 
 def test_plan_warns_of_expired_certificate(session: FakeSession, capsys: pytest.CaptureFixture[str]) -> None:
-    run(session, "change web-ui --certificate /etc/ssl/old.pem --dry-run")
+    run(session, "set web-ui --certificate /etc/ssl/old.pem --dry-run")
     assert "Certificate /etc/ssl/old.pem expired" in capsys.readouterr().out
 
 
@@ -226,16 +207,16 @@ def test_haproxy_is_stopped_and_started(session: FakeSession) -> None:
 
 
 def test_statistics_commands(session: FakeSession, capsys: pytest.CaptureFixture[str]) -> None:
-    run(session, "queues --json")
+    run(session, "queue list --json")
     assert json.loads(capsys.readouterr().out)[0]["servers"][0]["sessions"] == 1118
     session.state = with_host(
         replace(busy(), certificates=(Certificate("node1", "/a.pem", 0.0),)), "node2", running=False
     )
-    run(session, "certificates")
+    run(session, "certificate list")
     printed = capsys.readouterr()
     assert "/a.pem node1 — Expired" in " ".join(printed.out.split())
     assert "HAProxy is not running on node2." in printed.err
-    run(session, "frontends --json")
+    run(session, "frontend list --json")
     assert json.loads(capsys.readouterr().out) == []
 
 

@@ -139,11 +139,11 @@ def test_registration_can_be_undone(session: LoopbackSession, consul: ConsulClus
 
 def test_session_that_deletes_keys_needs_confirmation(session: LoopbackSession, consul: ConsulCluster) -> None:
     short_id = consul.api().put("/session/create", {"Behavior": "delete"})["ID"][:8]
-    session.command("destroy-session", short_id, "--yes", status=Exit.REFUSED)
-    session.ensure("destroy-session", short_id.upper(), f"--confirm={short_id}")
+    session.command("session", "delete", short_id, "--yes", status=Exit.REFUSED)
+    session.ensure("session", "delete", short_id.upper(), f"--confirm={short_id}")
 
 
-@pytest.mark.parametrize("words", ["deregister hidden", "force-leave node1", "destroy-session 12345678"])
+@pytest.mark.parametrize("words", ["deregister hidden", "force-leave node1", "session delete 12345678"])
 def test_what_the_token_cannot_see_is_not_absent(session: LoopbackSession, consul: ConsulCluster, words: str) -> None:
     session.manager.client.token_source.fixed_token = Secret(consul.api().create_token(""))
     assert "ACL token" in session.command(*words.split(), "--yes", "--ensure", status=Exit.INVALID)["error"]
@@ -165,7 +165,7 @@ def test_what_the_token_cannot_see_is_not_absent(session: LoopbackSession, consu
         ("register web --port=80 --node=node9", "no node"),
         ("deregister consul", "itself"),
         ("force-leave node1", "is running"),
-        ("destroy-session a", "full ID"),
+        ("session delete a", "full ID"),
         ("request DELETE /v1/kv/ recurse=true", "only the API paths that plans use"),
         ("request PUT /v1/agent/maintenance --data={", "JSON"),
     ],
@@ -246,4 +246,4 @@ def test_operations_need_only_the_rights_in_the_manual(session: LoopbackSession,
     session.ensure("maintenance", "disable", "node1")
     grant(session="write")
     session_id = consul.api().put("/session/create", {})["ID"]
-    session.ensure("destroy-session", session_id, f"--confirm={session_id[:8]}")
+    session.ensure("session", "delete", session_id, f"--confirm={session_id[:8]}")

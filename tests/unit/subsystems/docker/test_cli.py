@@ -107,13 +107,13 @@ def run(session: Any, *words: str) -> Exit:
 
 CHANGES = {
     "service create api --image api:1 --replicas 2 --publish 9000:80": "docker service create --detach",
-    "service update shop_web --image web:2": "--image web:2",
+    "service set shop_web --image web:2": "--image web:2",
     "service scale shop_web 5": "docker service scale --detach shop_web=5",
     "service rollback media": "docker service rollback --detach media",
     "service restart media": "docker service update --detach --force media",
     "service pull media": "docker service update --detach --with-registry-auth --image registry",
-    "service remove media": "docker service rm media",
-    "stack remove shop": " shop",
+    "service delete media": "docker service rm media",
+    "stack delete shop": " shop",
     "node promote node4": "docker node promote m4",
     "node demote node3": "docker node demote m3",
     "node drain node4": "--availability drain m4",
@@ -125,11 +125,11 @@ CHANGES = {
     "container start node2/backup": "docker start backup",
     "container stop node2/grafana": "docker stop grafana",
     "container restart node2/grafana": "docker restart grafana",
-    "container remove node2/backup": "docker rm --force backup",
+    "container delete node2/backup": "docker rm --force backup",
     "container convert node2/grafana --replicas 2": "docker service create",
     "network create inner": "docker network create",
-    "config remove proxy.conf": "docker config rm proxy.conf",
-    "volume remove node2/old": "docker volume rm old",
+    "config delete proxy.conf": "docker config rm proxy.conf",
+    "volume delete node2/old": "docker volume rm old",
 }
 
 
@@ -143,24 +143,9 @@ def test_dry_run_shows_command_and_runs_nothing(
     assert session.ran == []
 
 
-@pytest.mark.parametrize(
-    ("old", "new"),
-    [
-        ("service change web --image web:2", "service update web --image web:2"),
-        ("service spread web", "service rebalance web"),
-        ("swarm rotate", "swarm rotate-tokens"),
-        ("swarm rescue node1", "swarm force-new-cluster node1"),
-        ("container adopt node2/grafana", "container convert node2/grafana"),
-    ],
-)
-def test_earlier_spelling_is_an_alias(old: str, new: str) -> None:
-    parser = subsystem_parser(cli.add)
-    assert parser.parse_args(old.split()) == parser.parse_args(new.split())
-
-
 def test_unchanged_tag_suggests_pull(session: FakeSession) -> None:
     with pytest.raises(AlreadyInEffect) as refused:
-        run(session, f"service update agent --image {session.state.services_by_name['agent'].spec.image} --yes")
+        run(session, f"service set agent --image {session.state.services_by_name['agent'].spec.image} --yes")
     assert "pull the service's image again" in refused.value.hint
 
 
@@ -170,7 +155,7 @@ def test_change_runs_on_correct_node(session: FakeSession) -> None:
     with pytest.raises(AlreadyInEffect):
         run(session, "node activate node4 --yes")
     with pytest.raises(NotFound):
-        run(session, "service update nobody --image a:1")
+        run(session, "service set nobody --image a:1")
 
 
 @pytest.mark.parametrize(
@@ -180,7 +165,7 @@ def test_change_runs_on_correct_node(session: FakeSession) -> None:
         "container convert backup",
         "container convert node2/nobody",
         "container stop node9/backup",
-        "volume remove old",
+        "volume delete old",
         "logs --container node9/backup",
         "logs nobody",
         "node label node1 =ssd",
@@ -284,5 +269,5 @@ def test_volumes_with_same_name_are_told_apart_by_node(
         *session.state.objects,
     )
     session.state = replace(session.state, objects=there)
-    run(session, "volume remove node1/old --dry-run --json")
+    run(session, "volume delete node1/old --dry-run --json")
     assert json.loads(capsys.readouterr().out)["steps"][0]["node"] == "node1"

@@ -158,8 +158,14 @@ def run(session: Any, line: str, *words: str) -> Exit:
 
 
 def test_listings_work_as_text_and_json(session: FakeSession, capsys: pytest.CaptureFixture[str]) -> None:
-    expected = {"nodes": "prometheus 2.42", "targets": "refused", "alerts": "97", "rules": "cpu", "silences": "anna"}
-    expected["receivers"] = "Webhooks"
+    expected = {
+        "node list": "prometheus 2.42",
+        "target list": "refused",
+        "alert list": "97",
+        "rule list": "cpu",
+        "silence list": "anna",
+    }
+    expected["receiver list"] = "Webhooks"
     for kind, word in expected.items():
         assert run(session, kind) is Exit.OK
         out = capsys.readouterr()
@@ -168,9 +174,9 @@ def test_listings_work_as_text_and_json(session: FakeSession, capsys: pytest.Cap
         run(session, f"{kind} --json")
         assert json.loads(capsys.readouterr().out)
     session.state = MonitoringState(rules=STATE.rules)
-    run(session, "rules")
+    run(session, "rule list")
     assert capsys.readouterr().out.count("Needs Prometheus") == len(STATE.rules) - 1  # The cpu rule uses SSH samples
-    run(session, "targets")
+    run(session, "target list")
     assert capsys.readouterr().out == "No entries.\n"
 
 
@@ -183,14 +189,14 @@ def test_instant_and_range_queries(session: FakeSession, capsys: pytest.CaptureF
 
 
 CHANGES = {
-    "rule add hot --metric cpu_percent --above 80 --for 5m --node node1": "/cluster/monitoring/rules/hot",
-    "rule change cpu --above 95": "/cluster/monitoring/rules/cpu",
-    "rule change cpu --no-enabled": "/cluster/monitoring/rules/cpu",
-    "silence add cpu --for 2h --reason repair": "/cluster/monitoring/silences/",
-    "silence add --node node2 --in 1h --for 2h --reason repair": "/cluster/monitoring/silences/",
-    "silence end 7": "/cluster/monitoring/silences/7",
+    "rule create hot --metric cpu_percent --above 80 --for 5m --node node1": "/cluster/monitoring/rules/hot",
+    "rule set cpu --above 95": "/cluster/monitoring/rules/cpu",
+    "rule set cpu --no-enabled": "/cluster/monitoring/rules/cpu",
+    "silence create cpu --for 2h --reason repair": "/cluster/monitoring/silences/",
+    "silence create --node node2 --in 1h --for 2h --reason repair": "/cluster/monitoring/silences/",
+    "silence delete 7": "/cluster/monitoring/silences/7",
     "ack gluster/data/full --note calling": "calling",
-    "silence end monitoring/cpu/node1": "/cluster/monitoring/seen/monitoring/cpu/node1",
+    "silence delete monitoring/cpu/node1": "/cluster/monitoring/seen/monitoring/cpu/node1",
     "setup --days 30": "retention.time=30d",
     "receiver set --mail anna@example.org --server mail.example.org:25 --sender nas@example.org": "anna@example.org",
     "test": "alertmanager_notification_requests_total",
@@ -209,19 +215,19 @@ def test_dry_run_shows_expected_command(session: FakeSession, capsys: pytest.Cap
 @pytest.mark.parametrize(
     ("line", "error"),
     {
-        "rule add cpu --metric cpu_percent --above 1": NameTaken,
-        "rule add hot --metric cpu_percent": InvalidInput,
-        "rule add hot --above 1": InvalidInput,
-        "rule add hot --metric cpu_percent --above 1 --clear 2": InvalidInput,
-        "rule add hot --metric cpu_percent --above nan": InvalidInput,
-        "rule add hot --metric cpu_percent --above 1 --node node9": InvalidInput,
-        "rule change hot --above 1": NotFound,
-        "rule remove hot": NotFound,
-        "rule remove cpu": AlreadyInEffect,
+        "rule create cpu --metric cpu_percent --above 1": NameTaken,
+        "rule create hot --metric cpu_percent": InvalidInput,
+        "rule create hot --above 1": InvalidInput,
+        "rule create hot --metric cpu_percent --above 1 --clear 2": InvalidInput,
+        "rule create hot --metric cpu_percent --above nan": InvalidInput,
+        "rule create hot --metric cpu_percent --above 1 --node node9": InvalidInput,
+        "rule set hot --above 1": NotFound,
+        "rule delete hot": NotFound,
+        "rule delete cpu": AlreadyInEffect,
         "rule preview hot": InvalidInput,
-        "silence add heat --for 2h --reason repair": InvalidInput,
-        "silence add --node node9 --for 2h --reason repair": InvalidInput,
-        "silence end 8": NotFound,
+        "silence create heat --for 2h --reason repair": InvalidInput,
+        "silence create --node node9 --for 2h --reason repair": InvalidInput,
+        "silence delete 8": NotFound,
         "ack cpu": InvalidInput,
         "receiver set --mail anna@example.org": InvalidInput,
         "receiver set --hook example.org": InvalidInput,
@@ -237,7 +243,7 @@ def test_invalid_input_is_rejected(session: FakeSession, line: str, error: type[
 
 
 @pytest.mark.parametrize(
-    "line", ["query up --since soon", "silence add --for 0 --reason a", "silence add --for nan --reason a"]
+    "line", ["query up --since soon", "silence create --for 0 --reason a", "silence create --for nan --reason a"]
 )
 def test_invalid_durations_are_rejected_by_parser(session: FakeSession, line: str) -> None:
     with pytest.raises(SystemExit):
@@ -248,27 +254,6 @@ def test_new_rule_can_be_previewed(session: FakeSession, capsys: pytest.CaptureF
     assert run(session, "rule preview hot --metric cpu_percent --below 5 --days 3") is Exit.OK
     assert "1 time" in capsys.readouterr().out
     assert session.queries == [(AlertRule("hot", "cpu_percent", fires_above=False, threshold=5.0), 3)]
-
-
-@pytest.mark.parametrize(
-    ("earlier", "current"),
-    [
-        ("care gluster/data/full --note calling", "ack gluster/data/full --note calling"),
-        ("tell --hook https://example.org/", "receiver set --hook https://example.org/"),
-        ("follow", "sync-targets"),
-        ("rule try cpu --days 3", "rule preview cpu --days 3"),
-        ("setup --room 20G", "setup --retention-size 20G"),
-    ],
-)
-def test_earlier_names_are_aliases(earlier: str, current: str) -> None:
-    parser = subsystem_parser(cli.add)
-    earlier_options = vars(parser.parse_args(earlier.split()))
-    current_options = vars(parser.parse_args(current.split()))
-    # The handlers of these commands do not depend on the name that was typed.
-    for name in ("kind", "action"):
-        earlier_options.pop(name, None)
-        current_options.pop(name, None)
-    assert earlier_options == current_options
 
 
 # ---- Dashboards; the schema is in Grafana's kinds/dashboard/dashboard_kind.cue
@@ -316,7 +301,7 @@ def test_promtool_accepts_dashboard_queries(tmp_path: Path) -> None:
 def test_webhook_urls_are_not_printed(session: FakeSession, capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
     session.state = replace(STATE, receivers=Receivers(webhooks=("https://old.example.org/K3Y",)))
     (tmp_path / "url").write_text("https://new.example.org/K3Y\n")
-    run(session, "receivers --json")
+    run(session, "receiver list --json")
     run(session, "receiver set --dry-run --hook-file", str(tmp_path / "url"))
     printed = capsys.readouterr().out
     assert "https://old.example.org/***#" in printed

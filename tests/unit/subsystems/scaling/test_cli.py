@@ -63,7 +63,7 @@ CHANGES = {
     "set web --mode off": '\\"enabled\\": false',
     "delete web": "policies/web",
     "pause": "anna",
-    "remove node1": "nascluster-scaling",
+    "engine remove node1": "nascluster-scaling",
 }
 
 
@@ -74,7 +74,7 @@ def test_dry_run_shows_expected_command(capsys: pytest.CaptureFixture[str], line
 
 
 def test_listings_work_as_text_and_json(capsys: pytest.CaptureFixture[str]) -> None:
-    for kind, text in {"list": "CPU is at 43 %.", "decisions": "2 → 3", "engines": "Leader"}.items():
+    for kind, text in {"list": "CPU is at 43 %.", "decision list": "2 → 3", "engine list": "Leader"}.items():
         assert run(FakeSession(), kind) is Exit.OK
         assert text in capsys.readouterr().out.replace("\N{NO-BREAK SPACE}", " ")
         run(FakeSession(), f"{kind} --json")
@@ -89,14 +89,8 @@ def test_policy_can_be_previewed(capsys: pytest.CaptureFixture[str]) -> None:
 
 
 def test_invalid_input_is_rejected() -> None:
-    for line in ("set web --minimum 0", "set web --low 99", "install nobody"):
+    for line in ("set web --minimum 0", "set web --low 99", "engine install nobody"):
         with pytest.raises(InvalidInput):
             run(FakeSession(), line)
     with pytest.raises(NotFound):
         run(FakeSession(), "delete nobody")
-
-
-@pytest.mark.parametrize(("earlier", "current"), [("try web", "preview web"), ("stop", "pause"), ("go-on", "resume")])
-def test_earlier_names_are_aliases(earlier: str, current: str) -> None:
-    parser = subsystem_parser(cli.add)
-    assert parser.parse_args(earlier.split()) == parser.parse_args(current.split())

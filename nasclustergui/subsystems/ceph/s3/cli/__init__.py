@@ -64,7 +64,7 @@ def _add_key_commands(group: CommandGroup) -> None:
     text = _("create a further key, and print it once")
     change("create", text, "s3.cli.changes:create_key", {"user": _("the user's name")})
     change("rotate", _("replace a key, and print the new one once"), "s3.cli.changes:rotate_key", key)
-    change("delete", _("revoke a key"), "s3.cli.changes:revoke_key", key, aliases=("revoke",))
+    change("delete", _("revoke a key"), "s3.cli.changes:revoke_key", key)
 
 
 def _add_bucket_commands(group: CommandGroup) -> None:

@@ -17,7 +17,6 @@ from tests.recorded import pools
     ("module", "function", "words"),
     [
         ("heal", "run", {"form": ["diagnose"]}),
-        ("heal", "run", {"form": ["doctor"]}),
         ("clients", "clients", {}),
         ("quorum", "quorum", {"words": []}),
     ],

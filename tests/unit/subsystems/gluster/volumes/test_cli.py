@@ -389,7 +389,7 @@ def test_list_info_and_rebalance_status(session: FakeSession, capsys: pytest.Cap
         ("spread", "distribute", "Started"),
         ("old", "distribute", "Stopped"),
     ]
-    run(session, "info", "data")
+    run(session, "show", "data")
     assert "node2:/bricks/d1/data  online" in capsys.readouterr().out
     run(session, "rebalance", "spread", "status", "--json")
     task = json.loads(capsys.readouterr().out)["task"]
