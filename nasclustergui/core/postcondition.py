@@ -62,17 +62,17 @@ def verified_by_task_waiter(description: str) -> Postcondition:
     return Postcondition(description, TASK_WAITER_VERIFIER)
 
 
-def unit_is_active(unit: str, *, node: str = "") -> Postcondition:
+def unit_is_active(unit: str) -> Postcondition:
     """Require that the systemd unit is running."""
     description = _("{unit} is running").format(unit=unit)
-    return command_succeeds(description, Command(("systemctl", "is-active", "--", unit), needs_root=False), node=node)
+    return command_succeeds(description, Command(("systemctl", "is-active", "--", unit), needs_root=False))
 
 
-def unit_is_enabled(unit: str, *, node: str = "") -> Postcondition:
+def unit_is_enabled(unit: str) -> Postcondition:
     """Require that the systemd unit is permanently enabled."""
     description = _("{unit} starts at boot").format(unit=unit)
     command = Command(("systemctl", "is-enabled", "--", unit), needs_root=False)
-    return command_succeeds(description, command, expected_output="enabled", node=node)
+    return command_succeeds(description, command, expected_output="enabled")
 
 
 class PostconditionUnsatisfiable(NasError):

@@ -7,45 +7,25 @@ A reading is one call of `Manager.read`. A plan is a list of steps that the user
 the object that runs a step, usually the subsystem's manager.
 """
 
-from nasclustergui.subsystem.base import PlanHooks, SearchHooks, Subsystem
+from nasclustergui.subsystem.base import Subsystem
 from nasclustergui.subsystem.binding import lazy_hook
-from nasclustergui.subsystem.health import HealthHooks, ProbeHooks
-from nasclustergui.subsystem.lifecycle import ImpactHooks, LifecycleEvent, LifecycleHooks, LifecycleSteps
+from nasclustergui.subsystem.lifecycle import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystem.manager import Cluster, Manager
-from nasclustergui.subsystem.nodes import NodeAction, NodeActionGroup, NodeComponent, NodeHooks, Role
-from nasclustergui.subsystem.overview import (
-    Capacity,
-    Chart,
-    MetricsHooks,
-    OverviewHooks,
-    OverviewTile,
-    StatusOutputHooks,
-)
+from nasclustergui.subsystem.nodes import NodeAction, NodeActionGroup, NodeComponent, Role
+from nasclustergui.subsystem.overview import Capacity, Chart, OverviewTile
 
 __all__ = [
     "Capacity",
     "Chart",
     "Cluster",
-    "HealthHooks",
-    "ImpactHooks",
     "LifecycleEvent",
-    "LifecycleHooks",
     "LifecycleSteps",
-    "M",
     "Manager",
-    "MetricsHooks",
     "NodeAction",
     "NodeActionGroup",
     "NodeComponent",
-    "NodeHooks",
-    "OverviewHooks",
     "OverviewTile",
-    "PlanHooks",
-    "ProbeHooks",
     "Role",
-    "S",
-    "SearchHooks",
-    "StatusOutputHooks",
     "Subsystem",
     "lazy_hook",
 ]

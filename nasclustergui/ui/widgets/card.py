@@ -11,7 +11,7 @@ from nasclustergui.ui.theme.tokens import SIZES
 
 
 class Panel(QFrame):
-    """A rounded, outlined surface. `left_stripe` is the colour role of an optional 4 px bar on its left edge."""
+    """A rounded, outlined surface. `set_colors` can add a 4 px stripe to its left edge."""
 
     def __init__(
         self,
@@ -19,13 +19,12 @@ class Panel(QFrame):
         fill: str = "surface",
         border: str = "line",
         radius: int = RADIUS["card"],
-        left_stripe: str = "",
     ) -> None:
         super().__init__()
         self._fill = fill
         self._border = border
         self._radius = radius
-        self._left_stripe = left_stripe
+        self._left_stripe = ""
         if layout is not None:
             self.setLayout(layout)
 
