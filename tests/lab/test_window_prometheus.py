@@ -23,9 +23,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.remote.procfs import ProcReading, parse_reading, to_sample
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.monitoring.alerts.failover_rules import failover_rules
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import default_rules, prometheus_only_rules
+from nasclustergui.subsystems.monitoring.alerts.builtin.failover import failover_rules
 from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_save_rule
-from nasclustergui.subsystems.monitoring.alerts.rules import default_rules, prometheus_only_rules
 from nasclustergui.subsystems.monitoring.alerts.silence_plans import plan_silence
 from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog, SilenceDialog
 from nasclustergui.subsystems.monitoring.dialogs.rules import RuleDialog
@@ -394,7 +394,7 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
         "disk-self-test",
         "disks-unknown",
         "etcd-no-quorum",
-        *(rule.name for rule in failover_rules()),
+        *(record.name for record in failover_rules()),
         "import-failed",
         "move-stuck",
         "probe-failed",

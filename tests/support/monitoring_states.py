@@ -4,7 +4,7 @@ import time
 from dataclasses import replace
 from typing import Any
 
-from nasclustergui.subsystems.monitoring.alerts.rules import default_rules
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import default_rules
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
     NODE_EXPORTER,

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.monitoring.alerts.rules import DISK_HEALTH_RULES
+from nasclustergui.subsystems.monitoring.alerts.builtin.disks import DISK_HEALTH_RULES
 from nasclustergui.subsystems.monitoring.model import Alert
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 

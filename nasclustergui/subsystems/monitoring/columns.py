@@ -8,10 +8,16 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_duration
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import (
+    builtin_records,
+    prometheus_only_rules,
+)
+from nasclustergui.subsystems.monitoring.alerts.builtin.record import (
+    Measure,
+)
 from nasclustergui.subsystems.monitoring.alerts.delivery import find_central_node, out_of_sync_rules
-from nasclustergui.subsystems.monitoring.alerts.rules import builtin_rules, prometheus_only_rules
 from nasclustergui.subsystems.monitoring.alerts.status_text import condition_text, format_value
 from nasclustergui.subsystems.monitoring.alerts.suppression import silence_scope
 from nasclustergui.subsystems.monitoring.labels import describe_series
@@ -27,49 +33,6 @@ from nasclustergui.subsystems.monitoring.model import (
 )
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme.states import DisplayState
-
-# What the queries of the built-in PromQL rules measure
-_BUILTIN_MEASURES = {
-    "disk-waits": N_("I/O wait (%)"),
-    "thin-pool-data": N_("Thin pool data (%)"),
-    "thin-pool-metadata": N_("Thin pool metadata (%)"),
-    "disk-fills": N_("Disk usage forecast for 3 days (%)"),
-    "bricks-unknown": N_("Age of the brick status (s)"),
-    "disks-unknown": N_("Age of the disk status (s)"),
-    "failover-agent-silent": N_("Age of the failover volume's status (s)"),
-    "failover-volume-space": N_("Failover volume usage (%)"),
-}
-# The conditions of those that test whether something is up
-_BUILTIN_CONDITIONS = {
-    "node-silent": N_("Node unreachable for {time}"),
-    "brick-down": N_("Brick offline for {time}"),
-    "thin-pool-down": N_("Thin pool not writable for {time}"),
-    "disk-failing": N_("Disk failing or missing for {time}"),
-    "disk-self-test": N_("Self-test failed for {time}"),
-    "disk-errors": N_("Disk with errors for {time}"),
-    "ups-on-battery": N_("UPS on battery for {time}"),
-    "ups-fault": N_("UPS with a fault for {time}"),
-    "brick-suspect": N_("Brick suspect for {time}"),
-    "split-brain": N_("Files in split-brain for {time}"),
-    "split-brain-unknown": N_("Split-brain check failing for {time}"),
-    "replicas-differ": N_("Replicas differ for {time}"),
-    "etcd-no-quorum": N_("etcd without a leader for {time}"),
-    "virtual-ip-down": N_("Virtual IP on no node for {time}"),
-    "snapshot-failed": N_("Snapshot schedule failed for {time}"),
-    "import-failed": N_("Import failed for {time}"),
-    "failover-volume-down": N_("Failover volume on no node for {time}"),
-    "failover-volume-stuck": N_("Failover volume not released for {time}"),
-    "failover-volume-full": N_("Failover volume full for {time}"),
-    "failover-volume-metadata": N_("Failover volume short of metadata space for {time}"),
-    "failover-pool-space": N_("Ceph short of space for failover volumes for {time}"),
-    "backup-failed": N_("Backup or drill failed for {time}"),
-    "backup-overdue": N_("Backup or drill overdue for {time}"),
-    "backup-stuck": N_("Backup or drill stuck for {time}"),
-    "verification-stuck": N_("Verification stuck for {time}"),
-    "move-stuck": N_("Move of a share stuck for {time}"),
-    "backup-missing": N_("Last backup missing for {time}"),
-    "backup-unusual": N_("Backup retention paused for {time}"),
-}
 
 
 def node_columns() -> tuple[Column[MonitoringNode], ...]:
@@ -176,11 +139,13 @@ def rule_condition(rule: AlertRule) -> str:
     """Describe when a rule fires, without its note: "CPU above 90 % for 15 min", or a query with its threshold."""
     if rule.metric:
         return condition_text(rule)
-    builtin = builtin_rules().get(rule.name)
-    if builtin is not None and rule.name in _BUILTIN_CONDITIONS and _comparison(rule) == _comparison(builtin):
-        return _(_BUILTIN_CONDITIONS[rule.name]).format(time=format_duration(round(rule.for_seconds)))
-    is_builtin_query = builtin is not None and builtin.query == rule.query and rule.name in _BUILTIN_MEASURES
-    measure = _(_BUILTIN_MEASURES[rule.name]) if is_builtin_query else " ".join(rule.query.split())
+    measure = " ".join(rule.query.split())
+    builtin = builtin_records().get(rule.name)
+    if builtin and builtin.rule.query == rule.query:
+        if isinstance(builtin.condition, Measure):
+            measure = builtin.condition.title
+        elif _comparison(rule) == _comparison(builtin.rule):
+            return builtin.condition.format(time=format_duration(round(rule.for_seconds)))
     return condition_text(replace(rule, name=measure, note=""))  # Without a note, a rule is described by its name
 
 

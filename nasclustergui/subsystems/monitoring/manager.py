@@ -32,16 +32,15 @@ from nasclustergui.session import shared_settings
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.monitoring import parse as api
 from nasclustergui.subsystems.monitoring.alerts import webhooks
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_rules, prometheus_only_rules
 from nasclustergui.subsystems.monitoring.alerts.config_files import rule_digests_in_file
 from nasclustergui.subsystems.monitoring.alerts.delivery import central_and_standby
 from nasclustergui.subsystems.monitoring.alerts.notifications import DeliveryTracker
 from nasclustergui.subsystems.monitoring.alerts.rules import (
     RulePreview,
-    builtin_rules,
     current_values,
     evaluate_rules,
     preview_on_history,
-    prometheus_only_rules,
 )
 from nasclustergui.subsystems.monitoring.external import ExternalPrometheus, ExternalSnapshot
 from nasclustergui.subsystems.monitoring.firewall import unreached_services

@@ -12,7 +12,7 @@ from nasclustergui.cluster.verdict import find_problems
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.machines.details.model import BlockDevice, MachineDetails, MachineFacts, MountedFileSystem
 from nasclustergui.machines.details.smart import SmartData, SmartUnavailableReason
-from nasclustergui.subsystems.monitoring.alerts.rules import builtin_rules
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_rules
 from nasclustergui.subsystems.monitoring.model import Alert, MonitoringState
 from tests.recorded import ceph_states, pools
 from tests.recorded.states import having

@@ -18,8 +18,9 @@ from nasclustergui.cluster.power.start_plans import plan_cluster_start
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.subsystems.monitoring.alerts import planned_outages as outages
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import prometheus_only_rules
+from nasclustergui.subsystems.monitoring.alerts.builtin.record import PlannedOutage
 from nasclustergui.subsystems.monitoring.alerts.matchers import matcher_sets
-from nasclustergui.subsystems.monitoring.alerts.rules import prometheus_only_rules
 from nasclustergui.subsystems.monitoring.alerts.suppression import silence_covers
 from nasclustergui.subsystems.monitoring.model import Silence
 from tests.recorded.power_states import RUNNING, STOPPED, power_facts, shutdown_facts
@@ -34,7 +35,7 @@ def with_alertmanager(facts):
 
 
 def test_rules_exist():
-    assert set(outages.CLUSTER_RULES) - set(prometheus_only_rules()) == {"bricks-unknown"}
+    assert set(outages.rules_explained_by(*PlannedOutage)) - set(prometheus_only_rules()) == {"bricks-unknown"}
 
 
 def test_start_is_silenced_while_it_waits_and_until_it_ends_in_any_way():

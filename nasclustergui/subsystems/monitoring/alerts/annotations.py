@@ -4,24 +4,16 @@ import re
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.monitoring.alerts.answers import COPIES_TEMPLATE, OUTCOME_TEMPLATE, WORK_TEMPLATE
-from nasclustergui.subsystems.monitoring.alerts.causes import IN_DOUBT, NODE_RULE, lead_rank
-from nasclustergui.subsystems.monitoring.alerts.rule_messages import RuleMessage, failed_disk_event, rule_messages
-from nasclustergui.subsystems.monitoring.alerts.rules import builtin_rules
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_records
+from nasclustergui.subsystems.monitoring.alerts.builtin.gluster import BRICK_DISKS
+from nasclustergui.subsystems.monitoring.alerts.builtin.record import (
+    BuiltinRule,
+)
+from nasclustergui.subsystems.monitoring.alerts.causes import IN_DOUBT, NODE_RULE
 from nasclustergui.subsystems.monitoring.alerts.status_text import condition_text
 from nasclustergui.subsystems.monitoring.model import AlertRule
 
-_ON_THIS_NODE = "{node=%q,brick=%q}"
-_BRICK_DISKS = f'query (printf "nascluster_brick_disk_failed{_ON_THIS_NODE}" $labels.node $labels.brick)'
-_FAILED_BRICK_DISKS = _BRICK_DISKS.replace('}"', '} == 1"')
-_CEPH_CHECKS = 'query "max by (code) (nascluster_ceph_check)" | sortByLabel "code"'
-_FIRST_CERTIFICATE = 'query (printf "bottomk(1, nascluster_certificate_expiry_seconds{service=%q})" $labels.service)'
-_PARTICULARS = {  # What follows the sentence about an alert
-    "brick-down": f"{{{{ range {_BRICK_DISKS} }}}}{{{{ with .Labels.disk }}}} ({{{{ . }}}}){{{{ end }}}}{{{{ end }}}}",
-    "ceph-warning": f"{{{{ range {_CEPH_CHECKS} }}}} ({{{{ .Labels.code }}}}){{{{ end }}}}",
-    "ceph-error": f"{{{{ range {_CEPH_CHECKS} }}}} ({{{{ .Labels.code }}}}){{{{ end }}}}",
-    "certificate-expiring": f"{{{{ range {_FIRST_CERTIFICATE} }}}}"
-    ' ({{ .Labels.node }}, {{ .Labels.file }}, {{ .Value | humanizeTimestamp | printf "%.10s" }}){{ end }}',
-}
+_FAILED_BRICK_DISKS = BRICK_DISKS.replace('}"', '} == 1"')
 _CUSTOM_SUBJECT = (
     '{{ range $name, $text := $labels }}{{ if not (match "^(__name__|job|instance|node)$" $name) }} ({{ $text }})'
     "{{ end }}{{ end }}"
@@ -34,7 +26,8 @@ def escape_template(text: str) -> str:
 
 
 def message_annotations(rule: AlertRule, cluster: str, *, is_builtin: bool) -> dict[str, str]:
-    texts = _builtin_texts(rule, rule_messages()[rule.name]) if is_builtin else _custom_texts(rule)
+    record = builtin_records().get(rule.name)
+    texts = _builtin_texts(rule, record) if record and is_builtin else _custom_texts(rule)
     return {
         "cluster": escape_template(cluster),
         **{name: text for name, text in texts.items() if text},
@@ -42,23 +35,25 @@ def message_annotations(rule: AlertRule, cluster: str, *, is_builtin: bool) -> d
         "work": WORK_TEMPLATE,
         "copies": COPIES_TEMPLATE,
         "resolved_advice": _("This needs no further action."),
-        "rank": str(lead_rank(rule.name)),
+        "rank": str(record.rank if record else 0),
     }
 
 
-def _builtin_texts(rule: AlertRule, message: RuleMessage) -> dict[str, str]:
+def _builtin_texts(rule: AlertRule, record: BuiltinRule) -> dict[str, str]:
+    message = record.message
     labels = "".join(f"{{{{ with $labels.{name} }}}} ({{{{ . }}}}){{{{ end }}}}" for name in message.labels)
-    has_own_note = rule.note and rule.note != builtin_rules()[rule.name].note
+    has_own_note = rule.note and rule.note != record.rule.note
     texts = {
         "event": _with_labels(message.event),
-        "detail": _sentence(message.event, labels + _PARTICULARS.get(rule.name, "")),
+        "detail": _sentence(message.event, labels + message.particulars),
         "risk": message.risk,
         "advice": _with_labels(message.advice) if message.advice and not has_own_note else escape_template(rule.note),
         "resolved_event": _with_labels(message.ending),
         "resolved_detail": _sentence(message.ending, labels),
     }
     if rule.name == "brick-down":
-        texts["event"] = _either(_FAILED_BRICK_DISKS, _with_labels(failed_disk_event()), texts["event"])
+        failed_disk = builtin_records()["disk-failing"].message.event
+        texts["event"] = _either(_FAILED_BRICK_DISKS, _with_labels(failed_disk), texts["event"])
         if not has_own_note:
             replace = _("Replace the disk, then use “Replace failed disk” on the volume's page.")
             texts["advice"] = _either(_FAILED_BRICK_DISKS, replace, texts["advice"])

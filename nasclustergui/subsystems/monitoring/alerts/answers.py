@@ -7,8 +7,8 @@ An alert's annotations quote the one with the lowest value.
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.monitoring.alerts.builtin.failover import MOUNTED_QUERY
 from nasclustergui.subsystems.monitoring.alerts.causes import IN_DOUBT, NODE_AWAY, NODE_DOWN, RecordingRule
-from nasclustergui.subsystems.monitoring.alerts.failover_rules import MOUNTED_QUERY
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 
 _WORK = "nascluster:work_answer"

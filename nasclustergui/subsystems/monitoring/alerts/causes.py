@@ -6,39 +6,19 @@ See "Notifications" in docs/design/monitoring.md. A rule that is *frozen* neithe
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_records, rules_in_group
+from nasclustergui.subsystems.monitoring.alerts.builtin.record import (
+    BuiltinRule,
+    Evidence,
+    MessageGroup,
+)
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 from nasclustergui.subsystems.monitoring.model import NODE_EXPORTER, PORTS
 
 NODE_RULE = "node-silent"
-# What the loss of a node may bring about. They start and end together with its alert, and share its message.
-OUTAGE_RULES = ("probe-failed", "etcd-no-quorum", "virtual-ip-down", "failover-volume-down", "ceph-error")
-# What one failed disk may bring about on its node. The first one that fires gives the message its subject.
-DISK_RULES = ("disk-failing", "disk-self-test", "brick-down", "raid-degraded", "disk-errors")
-SPACE_RULES = ("disk-full", "disk-fills", "thin-pool-down", "thin-pool-data", "thin-pool-metadata")
-# Their evidence does not depend on the other nodes.
-_LOCAL_RULES = ("disk-failing", "disk-self-test", "disk-errors", "raid-degraded", "ups-on-battery")
-# They name no node, but their evidence may be on a single one.
-_SINGLE_SOURCE_RULES = (
-    *("backup-failed", "backup-overdue", "backup-missing", "backup-unusual", "snapshot-failed"),
-    *("replicas-differ", "split-brain", "certificate-expiring", "failover-volume-damaged"),
-)
-# They outlast their condition, so that the answers in their last message describe the time after it.
-_LINGERING_RULES = (*OUTAGE_RULES, "brick-down", "failover-volume-full", "thin-pool-down")
 _LINGER = "[60s:15s]"
 # Prometheus resends a resolved alert every 75 s for 15 minutes. If a shorter interval misses it once, it counts as new.
 _SHARED_GROUP_INTERVAL = "90s"
-_CEPH_OUTAGE_CHECKS = (  # What Ceph reports while a node is down, or in maintenance
-    "(MON|MGR|OSD|OSD_HOST|OSD_RACK)_DOWN|PG_DEGRADED|PG_AVAILABILITY|MDS_INSUFFICIENT_STANDBY|OSDMAP_FLAGS|OSD_FLAGS|"
-    "OSD_SLOW_PING_TIME_.*|SLOW_OPS"
-)
-_SUPERSEDED_RULES: tuple[
-    tuple[str, str, list[str]], ...
-] = (  # Cause, consequence, and the labels that they must have in common
-    ("brick-down", "split-brain-unknown", ["volume"]),
-    (NODE_RULE, "split-brain-unknown", []),
-    ("failover-volume-full", "failover-volume-space", ["volume"]),
-    ("ceph-error", "ceph-warning", []),
-)
 
 NODE_DOWN = "nascluster:node_down"
 NODE_AWAY = "nascluster:node_away"  # Down, or back so briefly that its services and reports have not caught up
@@ -78,22 +58,23 @@ def membership_rules() -> Iterator[RecordingRule]:
     yield RecordingRule(IN_DOUBT, f"count({CUT_OFF} or {was_minority} or {has_just_halved})")
 
 
-def guard_builtin_rule(name: str, query: str, condition: str, firing: str) -> str:
+def guard_builtin_rule(record: BuiltinRule, query: str, condition: str, firing: str) -> str:
     """Return the expression with which Prometheus evaluates a built-in rule.
 
     `query` is the rule's value, `condition` its comparison with the threshold, and `firing` its current alerts.
     """
-    if name == NODE_RULE:
+    if record.name == NODE_RULE:
         return _frozen(f"({condition}) or ({firing} and on ({NODE_LABEL}) {_RETURNING})", firing, f"on () {CUT_OFF}")
-    if name in _LINGERING_RULES:
+    if record.lingers:
         condition = f"({condition}) or ({firing} and last_over_time(({condition}){_LINGER}))"
-    if name in _SINGLE_SOURCE_RULES:
+    if record.evidence is Evidence.ANY_NODE:
         condition = f"({condition}) or (({firing} unless ({query})) and on () {NODE_AWAY})"
-    gates = [f"on () {CUT_OFF if name in _LOCAL_RULES else IN_DOUBT}", f"on ({NODE_LABEL}) {NODE_AWAY}"]
-    if name in OUTAGE_RULES:
+    doubt = CUT_OFF if record.evidence is Evidence.OWN_NODE else IN_DOUBT
+    gates = [f"on () {doubt}", f"on ({NODE_LABEL}) {NODE_AWAY}"]
+    if record.group is MessageGroup.OUTAGE:
         gates.append(f"on () {_SETTLING}")
-    if name == "ceph-warning":
-        gates.append(f'on () ({NODE_AWAY} unless on () nascluster_ceph_check{{code!~"{_CEPH_OUTAGE_CHECKS}"}})')
+    if record.evidence_beyond_outage:
+        gates.append(f"on () ({NODE_AWAY} unless on () {record.evidence_beyond_outage})")
     return _frozen(condition, firing, *gates)
 
 
@@ -107,14 +88,6 @@ def _frozen(condition: str, firing: str, *gates: str) -> str:
     return " or ".join((f"({starts})", *(f"({firing} and {gate})" for gate in gates)))
 
 
-def lead_rank(name: str) -> int:
-    """Of the alerts in a message, the one with the lowest rank gives it its subject."""
-    for order in ((NODE_RULE, *OUTAGE_RULES), DISK_RULES, SPACE_RULES):
-        if name in order:
-            return order.index(name)
-    return 0
-
-
 def message_grouping(quoted_peer: str) -> dict[str, Any]:
     """Return the settings of an Alertmanager route that sends messages to people.
 
@@ -122,7 +95,7 @@ def message_grouping(quoted_peer: str) -> dict[str, Any]:
     each would overwrite the other's entry in the notification log, and so cause messages to be sent again.
     """
 
-    def route(rules: tuple[str, ...], labels: list[str], **timing: str) -> dict[str, Any]:
+    def route(rules: list[str], labels: list[str], **timing: str) -> dict[str, Any]:
         return {"matchers": [f'alertname=~"{"|".join(rules)}"'], "group_by": labels, **timing}
 
     peer_outage = {"matchers": [f'alertname="{NODE_RULE}"', f"{NODE_LABEL}={quoted_peer}"], "group_wait": "30s"}
@@ -131,10 +104,14 @@ def message_grouping(quoted_peer: str) -> dict[str, Any]:
         "routes": [
             *([peer_outage] if quoted_peer else []),
             # No alert has the label "outage".
-            route((NODE_RULE, *OUTAGE_RULES), ["outage"], group_wait="30s", group_interval=_SHARED_GROUP_INTERVAL),
-            route(DISK_RULES, [NODE_LABEL], group_wait="1m", group_interval=_SHARED_GROUP_INTERVAL),
-            route(SPACE_RULES, [NODE_LABEL], group_interval=_SHARED_GROUP_INTERVAL),
-            route(("certificate-expiring",), ["alertname"], repeat_interval="24h"),
+            route(
+                rules_in_group(MessageGroup.OUTAGE), ["outage"], group_wait="30s", group_interval=_SHARED_GROUP_INTERVAL
+            ),
+            route(
+                rules_in_group(MessageGroup.DISK), [NODE_LABEL], group_wait="1m", group_interval=_SHARED_GROUP_INTERVAL
+            ),
+            route(rules_in_group(MessageGroup.SPACE), [NODE_LABEL], group_interval=_SHARED_GROUP_INTERVAL),
+            route(["certificate-expiring"], ["alertname"], repeat_interval="24h"),
         ],
     }
 
@@ -151,5 +128,9 @@ def inhibit_rules() -> list[dict[str, Any]]:
 
     return [
         inhibit(NODE_RULE, f'alertname!="{NODE_RULE}"', [NODE_LABEL]),
-        *(inhibit(cause, f'alertname="{rule}"', labels) for cause, rule, labels in _SUPERSEDED_RULES),
+        *(
+            inhibit(cause, f'alertname="{name}"', list(labels))
+            for name, record in builtin_records().items()
+            for cause, labels in record.superseded_by
+        ),
     ]

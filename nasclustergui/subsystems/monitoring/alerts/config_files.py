@@ -11,8 +11,8 @@ from typing import Any
 from nasclustergui.core.events import Severity
 from nasclustergui.core.numbers import exact_number
 from nasclustergui.subsystems.monitoring.alerts.answers import answer_rules
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_records, builtin_rules
 from nasclustergui.subsystems.monitoring.alerts.causes import guard_builtin_rule, guard_custom_rule, membership_rules
-from nasclustergui.subsystems.monitoring.alerts.rules import builtin_rules
 from nasclustergui.subsystems.monitoring.alerts.status_text import condition_text
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL, node_metrics
 from nasclustergui.subsystems.monitoring.model import (
@@ -89,7 +89,7 @@ def _builtin_meanings() -> frozenset[tuple[str, str, str, bool]]:
 def _guarded_expression(rule: AlertRule) -> str:
     firing = f"max without (alertname, alertstate, severity) ({_firing_alerts(rule)})"
     if _has_builtin_meaning(rule):
-        return guard_builtin_rule(rule.name, rule.query, rule_expression(rule), firing)
+        return guard_builtin_rule(builtin_records()[rule.name], rule.query, rule_expression(rule), firing)
     return guard_custom_rule(rule_expression(rule), firing)
 
 

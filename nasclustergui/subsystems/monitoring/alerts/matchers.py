@@ -1,122 +1,66 @@
 """Translate the application's silences into Alertmanager matchers.
 
-A silence names problems by prefixes of their keys:
-
-    monitoring/RULE/NODE[/LABELS]   An alert of a rule, with the other labels of its series if it has any
-    nodes/NODE/KIND                 A problem of a node
-    gluster/VOLUME/KIND             A problem of a volume; an empty KIND stands for all of them
-    gluster/VOLUME/set/INDEX        A problem of one replica or disperse set
-    power/ups/ADDRESS/KIND          A fault of a UPS
-    etcd/leader                     etcd has no quorum
-    balancer/address/NAME           A problem of a virtual IP
-    backup/JOB/KIND                 A problem of a backup job
-    share/import/SHARE/NODE         A failed import
-    share/failover/VOLUME/KIND      A problem of a failover volume; the KIND “node” is followed by the node
-    share/failover-pool/space       Ceph has too little room for the failover volumes
+A silence names problems by prefixes of their keys. The alert of any rule has the key monitoring/RULE/NODE[/LABELS].
+Each built-in rule also lists the other problems that it notifies about.
 """
 
 import re
+from collections.abc import Iterator
+from typing import NamedTuple
 
 from nasclustergui.core.events import Severity
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_records
 from nasclustergui.subsystems.monitoring.alerts.config_files import quote_promql
-from nasclustergui.subsystems.monitoring.alerts.failover_rules import AGENT_RULES, VOLUME_SPACE_RULES
-from nasclustergui.subsystems.monitoring.alerts.rules import DISK_HEALTH_RULES, UPS_POWER_FAILURES
 from nasclustergui.subsystems.monitoring.labels import labels_of_problem_key
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 from nasclustergui.subsystems.monitoring.model import ROUTINE_LABEL, Silence
 
-# The alert rule for each kind of node problem; "link" is a lost connection to the node.
-_RULE_OF_NODE_PROBLEM = {"link": "node-silent", "memory": "memory", "disk": "disk-full"}
-_LABELS_OF_BACKUP_PROBLEM = {
-    "failed": {"alertname": "backup-failed", "kind": "backup"},
-    "drill": {"alertname": "backup-failed", "kind": "drill"},
-    "overdue": {"alertname": "backup-overdue", "kind": "backup"},
-    "drill-overdue": {"alertname": "backup-overdue", "kind": "drill"},
-    "missing": {"alertname": "backup-missing"},
-    "unusual": {"alertname": "backup-unusual"},
-    "stuck": {"alertname": "backup-stuck"},
-}
-_BACKUP_RULES = ("backup-failed", "backup-overdue", "backup-missing", "backup-unusual")
-_RULES_WITHOUT_NODE = (
-    "split-brain",
-    "etcd-no-quorum",
-    "virtual-ip-down",
-    "snapshot-failed",
-    "ups-on-battery",
-    "ups-fault",
-    *_BACKUP_RULES,
-    "failover-volume-down",
-    "failover-pool-space",
-    "failover-volume-damaged",
-    *VOLUME_SPACE_RULES,
-)
-_UPS_PROBLEMS_WITHOUT_ALERT = ("read", "unprotected", "runtime", "threshold")
-_BRICK_PROBLEMS = {"", "set", "down", "server-quorum", "unknown"}  # Problem kinds of a volume with offline bricks
-# The rules and problems of a node that its maintenance does not explain
-_STORAGE_RULES = (
-    "disk-full|disk-fills|disk-failing|disk-self-test|disk-errors|"
-    "raid-degraded|thin-pool-data|thin-pool-metadata|thin-pool-down|brick-suspect"
-)
+# The problems of a node that its maintenance does not explain
 _STORAGE_PROBLEM = re.compile(
-    rf"(monitoring/({_STORAGE_RULES})|nodes/[^/]+/(disk|file-system|smart|array)|gluster/thin-pool)/"
-    r"|gluster/[^/]+/suspect-bricks"
+    r"(nodes/[^/]+/(disk|file-system|smart|array)|gluster/thin-pool)/|gluster/[^/]+/suspect-bricks"
 )
+
+
+class ProblemAlert(NamedTuple):
+    """The alerts of one rule that notify about a problem. The flags are those of `ProblemKeys`."""
+
+    labels: dict[str, str]
+    is_silenceable: bool = True
+    only_if_critical: bool = False
+
+    @property
+    def rule(self) -> str:
+        return self.labels["alertname"]
 
 
 def is_about_storage(key: str) -> bool:
     """Return whether the problem is a full or failing disk, or data that may be lost."""
-    return bool(_STORAGE_PROBLEM.match(key))
+    return bool(_STORAGE_PROBLEM.match(key)) or key.startswith(
+        tuple(f"monitoring/{name}/" for name in _storage_rules())
+    )
 
 
-def alert_labels(key: str) -> dict[str, str]:
-    """Return the labels of the Alertmanager alerts that correspond to a problem key, or {} if there are none."""
-    match key.split("/"):
-        case ["monitoring", rule, *rest]:
-            labels = labels_of_problem_key(key)
-            subject = "/".join(rest[:-1] if labels else rest).rstrip("/")
-            series = {name: value for name, value in labels if name != "__name__"}
-            return {"alertname": rule, "instance" if ":" in subject else NODE_LABEL: subject, **series}
-        case ["nodes", node, kind, *_rest] if kind in _RULE_OF_NODE_PROBLEM:
-            return {"alertname": _RULE_OF_NODE_PROBLEM[kind], NODE_LABEL: node}
-        case ["nodes", node, "smart", *device] if any(device):
-            return {"alertname": DISK_HEALTH_RULES[0], NODE_LABEL: node, "device": "/".join(device)}
-        case ["nodes", node, "array", name] if name:
-            return {"alertname": "raid-degraded", NODE_LABEL: node, "device" if name[:2] == "md" else "zpool": name}
-        case ["gluster", volume, kind, *set_index] if kind in _BRICK_PROBLEMS:
-            return {"alertname": "brick-down", "volume": volume, "set": "".join(set_index)}
-        case ["gluster", ""]:
-            return {"alertname": "brick-down"}
-        case ["gluster", volume, "split-brain"]:
-            return {"alertname": "split-brain", "volume": volume}
-        case ["gluster", volume, "schedule", period]:
-            return {"alertname": "snapshot-failed", "volume": volume, "period": period}
-        case ["power", "ups", ups, cause] if cause and cause not in _UPS_PROBLEMS_WITHOUT_ALERT:
-            rule = "ups-on-battery" if cause in UPS_POWER_FAILURES else "ups-fault"
-            return {"alertname": rule, "ups": ups, "cause": cause}
-        case ["etcd", "" | "leader"]:
-            return {"alertname": "etcd-no-quorum"}
-        case ["balancer", "" | "address", *name]:
-            return {"alertname": "virtual-ip-down", "vrrp_instance": "".join(name)}
-        case ["backup", job, kind] if kind in _LABELS_OF_BACKUP_PROBLEM:
-            return {**_LABELS_OF_BACKUP_PROBLEM[kind], "backup": job}
-        case ["share", "import", share, node]:
-            return {"alertname": "import-failed", "share": share, NODE_LABEL: node}
-        case ["share", "failover", volume, "unavailable"]:
-            return {"alertname": "failover-volume-down", "volume": volume}
-        case ["share", "failover", volume, "space"]:
-            return {"alertname": VOLUME_SPACE_RULES[0], "volume": volume}
-        case ["share", "failover", volume, "node", node]:
-            return {"alertname": AGENT_RULES[0], "volume": volume, NODE_LABEL: node}
-        case ["share", "failover", volume, "scrub", "damage"]:
-            return {"alertname": "failover-volume-damaged", "volume": volume}
-        case ["share", "failover-pool", "space"]:
-            return {"alertname": "failover-pool-space"}
-    return {}
+def _storage_rules() -> list[str]:
+    return [name for name, record in builtin_records().items() if record.is_about_storage]
 
 
-def is_about_one_disk(key: str) -> bool:
-    """Return whether the problem concerns one disk of a node, whereas Alertmanager's alert covers all of them."""
-    return alert_labels(key).get("alertname") == "disk-full" and key.startswith("nodes/")
+def problem_alerts(key: str) -> Iterator[ProblemAlert]:
+    if key.startswith("monitoring/"):
+        _monitoring, rule, *rest = key.split("/")
+        labels = labels_of_problem_key(key)
+        subject = "/".join(rest[:-1] if labels else rest).rstrip("/")
+        series = {name: value for name, value in labels if name != "__name__"}
+        yield ProblemAlert({"alertname": rule, "instance" if ":" in subject else NODE_LABEL: subject, **series})
+    for name, record in builtin_records().items():
+        for keys in record.problems:
+            if (found := keys.alert_labels(key)) is not None:
+                yield ProblemAlert({"alertname": name, **found}, keys.is_silenceable, keys.only_if_critical)
+
+
+def unsilenced_rules(silence: Silence) -> list[str]:
+    """Return the rules that keep notifying about the silence's problems, since their alerts also stand for others."""
+    alerts = (alert for key in silence.problem_key_prefixes for alert in problem_alerts(key))
+    return list(dict.fromkeys(alert.rule for alert in alerts if not alert.is_silenceable))
 
 
 def matcher_sets(silence: Silence) -> list[list[str]]:
@@ -127,31 +71,17 @@ def matcher_sets(silence: Silence) -> list[list[str]]:
         if silence.nodes:
             matchers.append(f"{NODE_LABEL}=~{quote_promql('|'.join(map(re.escape, silence.nodes)))}")
         if silence.is_for_maintenance:
-            matchers.append(f"alertname!~{quote_promql(_STORAGE_RULES)}")
+            matchers.append(f"alertname!~{quote_promql('|'.join(_storage_rules()))}")
         sets.append(matchers or ['alertname=~".+"', f'{ROUTINE_LABEL}=""'])
     return sets
 
 
-def _all_alert_labels(key: str) -> list[dict[str, str]]:
-    """Some problems, such as that of a disk, have one key, whichever rule reports the fault."""
-    labels = alert_labels(key)
-    if key.startswith("nodes/") and labels.get("alertname") in DISK_HEALTH_RULES:
-        return [labels | {"alertname": rule} for rule in DISK_HEALTH_RULES]
-    for rules in (AGENT_RULES, VOLUME_SPACE_RULES):
-        if key.startswith("share/") and labels.get("alertname") in rules:
-            return [labels | {"alertname": rule} for rule in rules]
-    return [labels]
-
-
-def _label_sets(silence: Silence) -> list[dict[str, str]]:
-    """Return the labels of the alerts that the silence's key prefixes stand for."""
-    whole_volumes = (
-        key.split("/")[1] for key in silence.problem_key_prefixes if re.fullmatch(r"gluster/([^/]+/)?", key)
-    )
-    keys = (*(f"gluster/{volume}/split-brain" for volume in whole_volumes), *silence.problem_key_prefixes)
-    excluded = set(_RULES_WITHOUT_NODE if silence.nodes else ())
-    if silence.severity is not None and silence.severity < Severity.CRITICAL:
-        excluded.add("virtual-ip-down")  # A virtual IP without a standby has the same key as one that no node holds
-        excluded.add("failover-volume-full")  # Likewise, a volume that is nearly full and one that is full
-    label_sets = (labels for key in keys if not is_about_one_disk(key) for labels in _all_alert_labels(key))
-    return [labels for labels in label_sets if labels and labels["alertname"] not in excluded]
+def _label_sets(silence: Silence) -> Iterator[dict[str, str]]:
+    """Yield the labels of the alerts that the silence's key prefixes stand for."""
+    is_mild = silence.severity is not None and silence.severity < Severity.CRITICAL
+    for key in silence.problem_key_prefixes:
+        for alert in problem_alerts(key):
+            record = builtin_records().get(alert.rule)
+            lacks_node = bool(silence.nodes) and record is not None and not record.names_node
+            if alert.is_silenceable and not lacks_node and not (is_mild and alert.only_if_critical):
+                yield alert.labels

@@ -11,13 +11,14 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step, as_bookkeeping
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.monitoring.alerts.causes import OUTAGE_RULES
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_records
+from nasclustergui.subsystems.monitoring.alerts.builtin.record import (
+    PlannedOutage,
+)
 from nasclustergui.subsystems.monitoring.alerts.config_files import quote_promql
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 from nasclustergui.subsystems.monitoring.parse import START_SILENCE_MARK
 
-NODE_RULES = ("node-silent", "brick-down", "bricks-unknown", "probes-unknown", "failover-agent-silent")
-CLUSTER_RULES = (*NODE_RULES, *OUTAGE_RULES, "ceph-warning")
 NODE_SILENCE_SECONDS = 3600
 # An alert outlasts its cause until the nodes have probed again, and Prometheus has scraped and evaluated that.
 RESOLVE_SECONDS = 120
@@ -25,9 +26,13 @@ _MARK_PREFIX = "[planned outage"
 _TIMEOUT = 120.0
 
 
+def rules_explained_by(*outages: PlannedOutage) -> list[str]:
+    return [name for name, record in builtin_records().items() if record.explained_by in outages]
+
+
 def silence_start_step(alertmanager_node: str, seconds: float) -> Step:
     """Silence what fails until the cluster has started. It expires after `seconds`."""
-    command = _add_command(START_SILENCE_MARK, seconds, _("Start the cluster"), CLUSTER_RULES)
+    command = _add_command(START_SILENCE_MARK, seconds, _("Start the cluster"), rules_explained_by(*PlannedOutage))
     return _step(_("Silence the alerts that the start causes"), alertmanager_node, command)
 
 
@@ -35,7 +40,8 @@ def silence_node_step(alertmanager_node: str, node: str) -> Step:
     """Silence the absence of a node that was shut down."""
     reason = _("Shut down {node}").format(node=node)
     matcher = f"{NODE_LABEL}={quote_promql(node)}"
-    command = _add_command(f"{_MARK_PREFIX} of {node}]", NODE_SILENCE_SECONDS, reason, NODE_RULES, matcher)
+    rules = rules_explained_by(PlannedOutage.NODE)
+    command = _add_command(f"{_MARK_PREFIX} of {node}]", NODE_SILENCE_SECONDS, reason, rules, matcher)
     return _step(_("Silence the alerts about the absence of {node}").format(node=node), alertmanager_node, command)
 
 

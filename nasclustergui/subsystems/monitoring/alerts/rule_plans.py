@@ -21,6 +21,7 @@ from nasclustergui.machines.files import (
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.monitoring import postconditions
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_rules
 from nasclustergui.subsystems.monitoring.alerts.config_files import render_rules_file
 from nasclustergui.subsystems.monitoring.alerts.delivery import (
     find_alerting_nodes,
@@ -34,7 +35,6 @@ from nasclustergui.subsystems.monitoring.alerts.plan_building import (
     nodes_running_managed,
     store_setting_step,
 )
-from nasclustergui.subsystems.monitoring.alerts.rules import builtin_rules
 from nasclustergui.subsystems.monitoring.alerts.status_text import condition_text
 from nasclustergui.subsystems.monitoring.metrics import node_metrics
 from nasclustergui.subsystems.monitoring.model import (

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.monitoring.alerts.delivery import (
     running_alerting_nodes,
     unreachable_central_nodes,
 )
-from nasclustergui.subsystems.monitoring.alerts.matchers import alert_labels, is_about_one_disk, matcher_sets
+from nasclustergui.subsystems.monitoring.alerts.matchers import matcher_sets, problem_alerts, unsilenced_rules
 from nasclustergui.subsystems.monitoring.alerts.plan_building import (
     build_alert_plan,
     nodes_running,
@@ -61,12 +61,13 @@ def plan_silence(state: MonitoringState, silence: Silence, cluster: str, problem
         consequence = replace(
             consequence, severity=Severity.WARN, title=_("All alerts of the whole cluster are silenced")
         )
-    if any(_sends_notifications(state, item) and is_about_one_disk(item) for item in silence.problem_key_prefixes):
-        disk_note = _(
-            "Email and webhook notifications continue, because their rule covers all disks of the node. "
-            "Silence the node to stop them."
+    if _has_receivers(state) and (rules := unsilenced_rules(silence)):
+        note = _("Email and webhook notifications continue, because these rules also report other problems: {rules}.")
+        consequence = Consequence(
+            Severity.WARN,
+            _("Silenced alerts stay listed, but are not counted"),
+            join_sentences(silence.reason, note.format(rules=", ".join(rules))),
         )
-        consequence = replace(consequence, text=join_sentences(silence.reason, disk_note))
     before = next((item for item in state.silences if item.id == silence.id), None)
     step = store_setting_step(state, title, key=f"silences/{silence.id}", value=silence, cluster=cluster, before=before)
     if before is None:
@@ -139,9 +140,8 @@ def add_silence_steps(
             yield step.with_postconditions(*conditions, after_undo=[postconditions.silence_is_ended(silence.id)])
 
 
-def _sends_notifications(state: MonitoringState, key: str) -> bool:
-    """Return whether the problem triggers email or webhook notifications."""
-    return bool(alert_labels(key) and nodes_running_managed(state, ALERTMANAGER) and state.receivers.entries)
+def _has_receivers(state: MonitoringState) -> bool:
+    return bool(nodes_running_managed(state, ALERTMANAGER) and state.receivers.entries)
 
 
 def expire_silence_steps(
@@ -184,7 +184,7 @@ def plan_acknowledge(state: MonitoringState, problem: Problem, user: str, note: 
     consequence = Consequence(
         Severity.INFO, _("Other administrators see the acknowledgement and are not notified for a day")
     )
-    if _sends_notifications(state, problem.key):
+    if _has_receivers(state) and any(problem_alerts(problem.key)):
         consequence = Consequence(
             Severity.INFO,
             _("Other administrators see the acknowledgement for a day"),

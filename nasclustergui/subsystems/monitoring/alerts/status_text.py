@@ -13,12 +13,8 @@ from nasclustergui.core.units import (
     format_percent,
     short_time,
 )
-from nasclustergui.subsystems.monitoring.alerts.rules import (
-    FiringPeriod,
-    RulePreview,
-    default_rules,
-    prometheus_only_rules,
-)
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import default_rules, prometheus_only_rules
+from nasclustergui.subsystems.monitoring.alerts.rules import FiringPeriod, RulePreview
 from nasclustergui.subsystems.monitoring.labels import describe_series, problem_key_suffix
 from nasclustergui.subsystems.monitoring.metrics import PERCENT, node_metrics
 from nasclustergui.subsystems.monitoring.model import AlertRule, MonitoringState

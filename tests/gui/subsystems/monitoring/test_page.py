@@ -19,7 +19,7 @@ from nasclustergui.core.objects import parse_open_row_action_id
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import NBSP
 from nasclustergui.subsystems.monitoring import health
-from nasclustergui.subsystems.monitoring.alerts.rules import default_rules
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import default_rules
 from nasclustergui.subsystems.monitoring.dialogs.setup import PrometheusSetupDialog
 from nasclustergui.subsystems.monitoring.model import AlertRule, MonitoringState, ScrapeTarget
 from nasclustergui.subsystems.monitoring.page import MonitoringPage

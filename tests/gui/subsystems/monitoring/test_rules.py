@@ -17,12 +17,8 @@ from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.monitoring.alerts.rules import (
-    FiringPeriod,
-    RulePreview,
-    default_rules,
-    prometheus_only_rules,
-)
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import default_rules, prometheus_only_rules
+from nasclustergui.subsystems.monitoring.alerts.rules import FiringPeriod, RulePreview
 from nasclustergui.subsystems.monitoring.alerts.suppression import suppression_reason
 from nasclustergui.subsystems.monitoring.dialogs import MonitoringDialogContext
 from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog, SilenceDialog

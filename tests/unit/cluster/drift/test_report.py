@@ -41,8 +41,8 @@ from nasclustergui.subsystems.balancer import drift as balancer
 from nasclustergui.subsystems.gluster import drift as gluster
 from nasclustergui.subsystems.gluster.peers.diagnosis import diagnose_peers
 from nasclustergui.subsystems.monitoring import drift as monitoring
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import default_rules
 from nasclustergui.subsystems.monitoring.alerts.config_files import render_rules_file
-from nasclustergui.subsystems.monitoring.alerts.rules import default_rules
 from nasclustergui.subsystems.scaling import drift as scaling
 from tests.recorded import pools
 from tests.support import balancer_scenes, monitoring_states, scaling_states

@@ -22,12 +22,8 @@ from nasclustergui.core.profile import Environment, NodeProfile, Profile
 from nasclustergui.execution.executor import Executor
 from nasclustergui.local.audit import AuditEntry
 from nasclustergui.subsystems.monitoring import cli
-from nasclustergui.subsystems.monitoring.alerts.rules import (
-    FiringPeriod,
-    RulePreview,
-    default_rules,
-    prometheus_only_rules,
-)
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import default_rules, prometheus_only_rules
+from nasclustergui.subsystems.monitoring.alerts.rules import FiringPeriod, RulePreview
 from nasclustergui.subsystems.monitoring.dashboards import all_dashboards, dashboard_json, export_dashboards
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,

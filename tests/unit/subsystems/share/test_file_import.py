@@ -25,7 +25,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk
 from nasclustergui.core.resources import bundled_path
-from nasclustergui.subsystems.monitoring.alerts.matchers import alert_labels
+from nasclustergui.subsystems.monitoring.alerts.matchers import problem_alerts
 from nasclustergui.subsystems.share.config.parameters import edited_parameters, share_spec
 from nasclustergui.subsystems.share.file_import import cli, plans
 from nasclustergui.subsystems.share.file_import.health import import_problems
@@ -193,7 +193,8 @@ def test_only_a_dead_node_leaves_with_unknown_imports(error: NasError, has_respo
 def test_failed_import_names_its_cause_and_is_silenced_with_its_alert() -> None:
     (problem,) = import_problems(TROUBLES["The import into team failed"])
     assert "no space left" in problem.text
-    assert alert_labels(problem.key) == {"alertname": "import-failed", "share": "team", "node": "node2"}
+    (alert,) = problem_alerts(problem.key)
+    assert alert.labels == {"alertname": "import-failed", "share": "team", "node": "node2"}
 
 
 def test_check_names_what_does_not_fit_or_is_lost() -> None:

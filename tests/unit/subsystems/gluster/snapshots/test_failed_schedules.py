@@ -12,7 +12,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.health import find_problems
 from nasclustergui.subsystems.gluster.inspection.schedules import ScheduleFindings, read_schedule_findings
 from nasclustergui.subsystems.gluster.model import FailedSchedule, StoppedSchedule
-from nasclustergui.subsystems.monitoring.alerts.matchers import alert_labels
+from nasclustergui.subsystems.monitoring.alerts.matchers import problem_alerts
 from tests.recorded.pools import state, volume
 from tests.support.node_scripts import node_script
 
@@ -22,7 +22,8 @@ def test_problem_names_the_cause_and_matches_its_alert() -> None:
     (problem,) = find_problems(state(replace(volume(), failed_schedules=(failure,))))
     assert (problem.severity, problem.text) == (Severity.WARN, "node2: The limit is reached")
     assert "systemctl start nasclustergui-snapshot-data-daily" in problem.advice[0]
-    assert alert_labels(problem.key) == {"alertname": "snapshot-failed", "volume": "data", "period": "daily"}
+    (alert,) = problem_alerts(problem.key)
+    assert alert.labels == {"alertname": "snapshot-failed", "volume": "data", "period": "daily"}
 
 
 def test_metrics_leave_out_skipped_and_damaged_results(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

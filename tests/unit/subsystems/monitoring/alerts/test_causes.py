@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import render_alertmanager_config
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_rules
 from nasclustergui.subsystems.monitoring.alerts.config_files import render_rules_file
-from nasclustergui.subsystems.monitoring.alerts.rules import builtin_rules
 from nasclustergui.subsystems.monitoring.model import AlertRule, Receivers
 
 pytestmark = pytest.mark.skipif(not shutil.which("promtool"), reason="promtool is not installed")

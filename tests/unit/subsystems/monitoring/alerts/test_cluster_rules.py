@@ -9,10 +9,10 @@ import pytest
 
 from nasclustergui.core.events import Severity
 from nasclustergui.machines.details.smart import DiskFault
-from nasclustergui.subsystems.monitoring.alerts import failover_rules
+from nasclustergui.subsystems.monitoring.alerts.builtin import failover
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_rules, prometheus_only_rules
 from nasclustergui.subsystems.monitoring.alerts.config_files import rule_expression
 from nasclustergui.subsystems.monitoring.alerts.matchers import matcher_sets
-from nasclustergui.subsystems.monitoring.alerts.rules import builtin_rules, prometheus_only_rules
 from nasclustergui.subsystems.monitoring.model import Silence
 from nasclustergui.subsystems.share.failover.health import LOW_METADATA_BYTES
 from nasclustergui.subsystems.share.size_limits.usage import NEARLY_FULL_PERCENT
@@ -238,13 +238,13 @@ def test_silences_cover_the_rules_of_failover_volumes() -> None:
     keys = ("/x/unavailable", "/x/space", "/x/node/a", "/x/scrub/damage", "-pool/space")
     covered = {rule for key in keys for rule in rules(f"share/failover{key}")}
     covered |= {"failover-snapshot-failed", "failover-limits-lost"}  # The application reports these for each share.
-    assert covered == {rule.name for rule in failover_rules.failover_rules()}
+    assert covered == {rule.name for rule in failover.failover_rules()}
     assert "failover-volume-full" not in rules("share/failover/x/space", severity=Severity.WARN)
 
 
 def test_failover_volumes_have_the_same_limits_as_in_the_application() -> None:
-    assert failover_rules.NEARLY_FULL_PERCENT == NEARLY_FULL_PERCENT
-    assert failover_rules.LOW_METADATA_BYTES == LOW_METADATA_BYTES
+    assert failover.NEARLY_FULL_PERCENT == NEARLY_FULL_PERCENT
+    assert failover.LOW_METADATA_BYTES == LOW_METADATA_BYTES
 
 
 def test_minor_disk_faults_are_those_of_the_judge() -> None:

@@ -151,7 +151,8 @@ def test_unreachable_node_does_not_make_rules_look_enabled() -> None:
 
 
 def test_drift_names_what_is_missing_and_what_was_not_compared() -> None:
-    text = render_rules_file((replace(BUILTIN_RULES[0], threshold=99), *BUILTIN_RULES[2:], EXTRA), "lab")
+    others = (rule for rule in BUILTIN_RULES[1:] if rule.name != "disk-waits")
+    text = render_rules_file((replace(BUILTIN_RULES[0], threshold=99), *others, EXTRA), "lab")
     (difference,) = drift.rules_drift(cluster(), "node1", Result(0, f"5\n{text}"), 5.0)
     assert difference.file_value == "missing: disk-waits; different: cpu; extra: queue"
     without_grafana = Mock(profile=Mock(nodes=()))

@@ -15,10 +15,9 @@ import yaml
 
 from nasclustergui.core.i18n import _, language, languages, set_language
 from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import render_alertmanager_config
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_records, builtin_rules
 from nasclustergui.subsystems.monitoring.alerts.config_files import render_rules_file
 from nasclustergui.subsystems.monitoring.alerts.message_templates import ntfy_query
-from nasclustergui.subsystems.monitoring.alerts.rule_messages import rule_messages
-from nasclustergui.subsystems.monitoring.alerts.rules import builtin_rules
 from nasclustergui.subsystems.monitoring.model import AlertRule, NamedReceiver, ReceiverKind, Receivers
 from tests.support.loopback_alerting import (
     Message,
@@ -196,8 +195,8 @@ def test_cause_leads_its_consequences_and_the_failed_shares_are_named(tmp_path: 
 
 
 def test_messages_use_only_labels_that_the_query_keeps() -> None:
-    assert rule_messages().keys() == builtin_rules().keys()
-    for name, texts in rule_messages().items():
+    for name, record in builtin_records().items():
+        texts = record.message
         kept = set(re.findall(r"\w+", " ".join(re.findall(r"\bby \((.*?)\)", builtin_rules()[name].query))))
         used = {*re.findall(r"\{(\w+)\}", texts.event + texts.ending + texts.advice), *texts.labels}
         assert used <= kept or not kept, name

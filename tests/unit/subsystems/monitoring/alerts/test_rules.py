@@ -18,6 +18,7 @@ from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import render_alertmanager_config
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import default_rules, prometheus_only_rules
 from nasclustergui.subsystems.monitoring.alerts.config_files import render_rules_file
 from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_set_unnamed_receivers
 from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_delete_rule, plan_save_rule
@@ -25,10 +26,8 @@ from nasclustergui.subsystems.monitoring.alerts.rules import (
     FiringPeriod,
     RulePreview,
     current_values,
-    default_rules,
     evaluate_rules,
     firing_periods,
-    prometheus_only_rules,
 )
 from nasclustergui.subsystems.monitoring.alerts.silence_plans import plan_acknowledge, plan_end_silence, plan_silence
 from nasclustergui.subsystems.monitoring.alerts.status_text import preview_text
@@ -342,7 +341,7 @@ def test_silencing_node_problem_also_silences_it_in_alertmanager() -> None:
         "gluster/data/": """'volume="data"'""",
     }.items():
         told = lines(plan_silence(now, silence._replace(problem_key_prefixes=(key,), nodes=()), "lab"))
-        assert told.endswith(f"""'alertname="brick-down"' {labels}""")
+        assert any(line.endswith(f"""'alertname="brick-down"' {labels}""") for line in told.splitlines())
     disk = plan_silence(now, silence._replace(problem_key_prefixes=("nodes/node2/disk//b",)), "lab")
     assert len(disk.steps) == 1
     assert "Silence the node to stop them." in disk.consequences[0].text

@@ -1,0 +1,116 @@
+"""Everything that is known about a built-in alert rule."""
+
+import re
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import NamedTuple
+
+from nasclustergui.subsystems.monitoring.model import AlertRule
+
+
+class RuleMessage(NamedTuple):
+    """What a rule's notifications say. A placeholder is filled in with the alert's label of that name.
+
+    Attributes:
+        event: What has happened. It follows the cluster's name in the subject.
+        ending: The same, for the end of the alert.
+        advice: What to do, if the rule's note does not say that.
+        risk: What it means for the data, besides the number of copies.
+        labels: The labels that tell the rule's alerts apart, besides those in `event`.
+        particulars: A template of Prometheus for what follows the sentence about an alert.
+    """
+
+    event: str
+    ending: str
+    advice: str = ""
+    risk: str = ""
+    labels: tuple[str, ...] = ()
+    particulars: str = ""
+
+
+class Measure(NamedTuple):
+    """A condition that compares this quantity with the rule's threshold."""
+
+    title: str
+
+
+class ProblemKeys(NamedTuple):
+    """The keys of the window's problems that a rule notifies about.
+
+    Attributes:
+        pattern: A regular expression, in which "{LABEL}" stands for a part of the key that is the alert's label.
+        labels: Further labels of these alerts.
+        is_silenceable: False if the alert also stands for other problems, which a silence must not cover.
+        only_if_critical: Whether a milder problem, which the rule does not report, has the same key.
+    """
+
+    pattern: str
+    labels: tuple[tuple[str, str], ...] = ()
+    is_silenceable: bool = True
+    only_if_critical: bool = False
+
+    def alert_labels(self, key: str) -> dict[str, str] | None:
+        """Return None if the key is none of these."""
+        match = re.fullmatch(re.sub(r"\{(\w+)\}", r"(?P<\1>[^/]*)", self.pattern), key)
+        return {**dict(self.labels), **match.groupdict("")} if match else None
+
+
+def among_others(pattern: str) -> ProblemKeys:
+    return ProblemKeys(pattern, is_silenceable=False)
+
+
+class Evidence(Enum):
+    """Where a rule's evidence is, which decides when it cannot be trusted."""
+
+    CLUSTER = auto()
+    OWN_NODE = auto()  # It does not depend on the other nodes.
+    ANY_NODE = auto()  # The alert names no node, but its evidence may be on a single one.
+
+
+class MessageGroup(Enum):
+    """Alerts with a common cause, which share a message."""
+
+    OUTAGE = auto()  # The loss of a node. They start and end together with its alert.
+    DISK = auto()  # One failed disk
+    SPACE = auto()
+
+
+class PlannedOutage(Enum):
+    NODE = auto()
+    CLUSTER = auto()
+
+
+@dataclass(frozen=True, kw_only=True)
+class BuiltinRule:
+    """A rule with its texts, and its relations to the window's problems and to other rules.
+
+    Attributes:
+        condition: When it fires, in words with the placeholder {time}, or what it measures.
+        is_window_problem: Whether its alert is a problem in the window, which does not otherwise report the condition.
+        names_node: Whether a silence that is limited to some nodes can match its alerts.
+        is_about_storage: Whether it reports a full or failing disk, which no maintenance explains.
+        lingers: Whether it outlasts its condition, so that the answers in its last message describe the time after it.
+        rank: In its `group`, the alert with the lowest rank gives the message its subject.
+        explained_by: The smallest planned shutdown that silences it.
+        superseded_by: The rules that replace it, each with the labels that the two alerts must have in common.
+        evidence_beyond_outage: The series without which the absence of a node explains it.
+    """
+
+    rule: AlertRule
+    condition: str | Measure
+    message: RuleMessage
+    problems: tuple[ProblemKeys, ...]
+    is_window_problem: bool = False
+    names_node: bool = True
+    is_about_storage: bool = False
+    evidence: Evidence = Evidence.CLUSTER
+    lingers: bool = False
+    group: MessageGroup | None = None
+    rank: int = 0
+    explained_by: PlannedOutage | None = None
+    superseded_by: tuple[tuple[str, tuple[str, ...]], ...] = ()
+    evidence_beyond_outage: str = ""
+
+    @property
+    def name(self) -> str:
+        return self.rule.name
