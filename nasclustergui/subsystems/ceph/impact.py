@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 from itertools import combinations
 
+from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm, quorum_breaking_sets
 from nasclustergui.subsystems.ceph.availability import is_blocked, osd_ids_on, pool_availability
@@ -21,6 +22,7 @@ def impact(state: CephState, scenario: FailureScenario) -> Iterator[FailureEffec
     yield from _manager_effects(state, scenario)
     yield from service_effects(state, scenario)
     yield from _mapping_effects(state, scenario)
+    yield from _holder_effects(state, scenario)
 
 
 def critical_node_sets(state: CephState, losses: int) -> Iterator[frozenset[str]]:
@@ -168,3 +170,15 @@ def _mapping_effects(state: CephState, scenario: FailureScenario) -> Iterator[Fa
                 node=host.node, images=summarize_names(specs)
             )
             yield FailureEffect(Harm.DEGRADED, title, _("Only the images in /etc/ceph/rbdmap are mapped at boot."))
+
+
+def _holder_effects(state: CephState, scenario: FailureScenario) -> Iterator[FailureEffect]:
+    """A holder must write to unmount its volume, and the next one to take it over."""
+    if not any(pool.name == FAILOVER_POOL and pool.is_full for pool in state.pools):
+        return
+    mappings = (mapping for host in state.hosts if host.node in scenario.failed_nodes for mapping in host.mappings)
+    if volumes := sorted({mapping.spec.partition("/")[2] for mapping in mappings if is_failover_image(mapping.spec)}):
+        title = _("No node could take over these failover volumes while Ceph is full: {volumes}")
+        text = _("Their files could no longer be read, and the holder would hang in its shutdown.")
+        advice = _("Add OSDs, or free up space in Ceph first.")
+        yield FailureEffect(Harm.OUTAGE, title.format(volumes=summarize_names(volumes)), text, advice)

@@ -12,7 +12,7 @@ from nasclustergui.cluster.file_server.protection.report import protection_repor
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, PlanOutdated
 from nasclustergui.core.failover_volumes import FAILOVER_POOL
-from nasclustergui.core.impact import FailureScenario
+from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.subsystems.ceph.actions import row_actions
 from nasclustergui.subsystems.ceph.cephfs.client_plans import plan_create_key, plan_delete_key, plan_unblock_client
@@ -139,6 +139,16 @@ def test_holder_may_reboot_without_rbdmap():
 
     assert "would not map" in titles("vms/web")
     assert "would not map" not in titles(IMAGE.spec)
+
+
+@pytest.mark.parametrize(
+    ("flags", "node", "is_outage"), [({"full"}, "node1", True), ({"full"}, "node2", False), (set(), "node1", False)]
+)
+def test_holder_must_not_go_while_the_pool_is_full(flags: set[str], node: str, is_outage: bool) -> None:
+    holder = replace(STATE.hosts[0], mappings=(ImageMapping("node1", IMAGE.spec, "/dev/rbd0"),))
+    pools = tuple(replace(pool, flags=frozenset(flags)) for pool in STATE.pools)
+    effects = impact(replace(STATE, hosts=(holder, *STATE.hosts[1:]), pools=pools), FailureScenario(frozenset({node})))
+    assert any(effect.harm is Harm.OUTAGE and "take over" in effect.title for effect in effects) is is_outage
 
 
 @needs_linux("the tools of a node")
