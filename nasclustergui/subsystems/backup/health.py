@@ -33,11 +33,11 @@ def problems(state: BackupState, unreachable: Collection[str]) -> tuple[Problem,
 
 
 def _unsaved_volume_problems(state: BackupState) -> Iterator[Problem]:
-    """A job whose nodes do not respond has a problem of its own."""
+    """A node that does not respond has a problem of its own, and may have made a backup."""
     for volume in sorted({volume for node in state.nodes for volume in node.failover_addresses}):
         statuses = [status for status in state.jobs if any(source.volume == volume for source in status.job.sources)]
         saved = (source.volume for status in statuses for source in status.repository.sources)
-        if volume in saved or not all(status.ready_nodes for status in statuses):
+        if volume in saved or any(status.unread_nodes or not status.ready_nodes for status in statuses):
             continue
         title = _("Failover volume {volume} has no backup")
         if not all(status.repository.time for status in statuses):

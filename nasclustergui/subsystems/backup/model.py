@@ -389,6 +389,7 @@ class JobStatus:
         results: Oldest first.
         nodes_ahead: The nodes with records that are dated in the future. Of those records, only failures count.
         broken_nodes: Those of its nodes that respond, but whose runner fails.
+        unread_nodes: Those of its nodes that have never been read. They may have run its only backups.
         holders: The node that has each failover volume mounted.
         lacks_sheet: Whether this workstation has not saved the recovery sheet for its present target.
     """
@@ -401,6 +402,7 @@ class JobStatus:
     read_at: float
     nodes_ahead: tuple[str, ...] = ()
     broken_nodes: tuple[str, ...] = ()
+    unread_nodes: tuple[str, ...] = ()
     holders: Mapping[str, str] = field(default_factory=dict, hash=False)
     lacks_sheet: bool = False
 
@@ -517,6 +519,9 @@ class BackupState:
             nodes_ahead=tuple(name for name in reports if credible[name] != reports[name]),
             broken_nodes=tuple(
                 node.name for node in self.nodes if node.has_runner_failed and node.name in job.node_names
+            ),
+            unread_nodes=tuple(
+                node.name for node in self.nodes if node.error and node.name in job.node_names and not node.reports
             ),
             holders=self.holders,
             lacks_sheet=job.name in self.jobs_without_sheet,

@@ -10,7 +10,8 @@ from nasclustergui.cluster.file_server.protection.folders import combined_age
 from nasclustergui.cluster.file_server.protection.model import DataKind, FolderFacts, Protection, ProtectionFacts
 from nasclustergui.cluster.file_server.protection.report import protection_report
 from nasclustergui.subsystems.backup.columns import job_badge
-from nasclustergui.subsystems.backup.model import BackupSource, RunKind
+from nasclustergui.subsystems.backup.health import problems
+from nasclustergui.subsystems.backup.model import BackupSource, JobReport, RepositorySummary, RunKind
 from nasclustergui.subsystems.backup.texts import missing_sheet_lines
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
 from tests.support import cluster_scenes
@@ -26,6 +27,8 @@ from tests.support.backup_jobs import (
     repository,
     result,
     state,
+    with_failover_volume,
+    with_node,
 )
 from tests.support.shares import OFFICE, share
 
@@ -66,6 +69,18 @@ def test_only_good_backups_protect(backups, level, at_risk):
 @pytest.mark.parametrize("pattern", ["/shares", "team", "/shares/team/*", "te*", "**/team", "/shares/**/team"])
 def test_an_excluded_share_has_no_backup(pattern):
     assert judge(state(replace(JOB, excludes=(pattern,)))).level == "none"
+
+
+def test_backups_of_a_node_that_is_down_are_unknown_and_not_missing():
+    job = replace(JOB, sources=(BackupSource("fast"),))
+    first, second, *_others = job.node_names
+    listed_before_the_backup = JobReport(job.name, job, repository=RepositorySummary(time=1.0))
+    backups = with_node(with_failover_volume(state(job)), second, reports=(listed_before_the_backup,))
+    backups = with_node(backups, first, reports=(), error="No route to host")
+    item = with_backups(Protection(DataKind.FAILOVER_VOLUME, "fast", source=job.sources[0]), backups, {})
+    assert (item.level, item.reason) == ("unknown", None)
+    assert first in item.details
+    assert "backup/volume:fast" not in {problem.key for problem in problems(backups, ())}
 
 
 def test_other_exclusions_are_named():

@@ -92,6 +92,8 @@ def _backup_gap(state: ClusterState, problems: Sequence[Problem]) -> str:
     unsaved = [source.share for source in sources if not any(each.contains(source) for each in saved)]
     if not unsaved:
         return ""
+    if any(status.unread_nodes for status in backups.jobs):
+        return _("The backups are not checked.")
     if not saved:
         return _("No backup of the shares is known.")
     return _("No complete backup is known of {names}.").format(names=summarize_names(unsaved))

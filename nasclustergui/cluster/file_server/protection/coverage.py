@@ -65,6 +65,10 @@ def _with_job(
     elif saved_parts:
         details = _("Only these parts are backed up: {sources}").format(sources=sources_text(saved_parts))
         item = replace(item, level=ProtectionLevel.PARTIAL, job=job.name, details=details)
+    elif is_in_job and status.unread_nodes:
+        text = _("Its backups may be known only to {nodes}, which cannot be read.")
+        details = text.format(nodes=", ".join(status.unread_nodes))
+        return replace(item, job=job.name, level=ProtectionLevel.UNKNOWN, details=details)
     elif is_in_job:
         item = replace(item, job=job.name)
         if status.repository.time:  # Otherwise no node has said what the repository holds.
