@@ -32,7 +32,7 @@ DEFAULT_RETENTION_DAYS = 15
 DEFAULT_RECEIVER = "people"  # Part of every Alertmanager configuration that the application writes
 REVISION_PREFIX = "nascluster-revision-"  # Of the unused Alertmanager receiver that identifies a configuration
 MESSAGE_FORMAT_PREFIX = "nascluster-messages-"  # Of the receiver that drops alerts. The format's version follows.
-MESSAGE_FORMAT = 1  # Raise it when the templates or routes change, so that `cluster upgrade` replaces them.
+MESSAGE_FORMAT = 2  # Raise it when the templates or routes change, so that `cluster upgrade` replaces them.
 MAINTENANCE_SILENCE_PREFIX = "maintenance-"  # The node's name completes the ID.
 SILENCES_FILE = "/var/lib/prometheus/nascluster-prometheus-alertmanager/silences"
 
@@ -329,6 +329,13 @@ class NamedReceiver(NamedTuple):
     url: str = ""
     token: str = ""
 
+    @property
+    def deliveries(self) -> list[NamedReceiver]:
+        """One for each email address, so that a server which refuses one of them still takes the others."""
+        if self.kind is not ReceiverKind.EMAIL:
+            return [self]
+        return [self._replace(recipient=address.strip()) for address in self.recipient.split(",")]
+
 
 @stored_as(email_addresses="mail", smtp_server="server", smtp_user="user", webhooks="hooks")
 class Receivers(NamedTuple):
@@ -365,6 +372,11 @@ class Receivers(NamedTuple):
         emails = (NamedReceiver(address, ReceiverKind.EMAIL, recipient=address) for address in self.email_addresses)
         hooks = (NamedReceiver(str(url), ReceiverKind.WEBHOOK, url=url) for url in self.webhooks)
         return (*emails, *hooks, *self.named)
+
+    @property
+    def delivery_count(self) -> int:
+        """How many messages a notification of all receivers takes."""
+        return len({*self.email_addresses, *self.webhooks}) + sum(len(receiver.deliveries) for receiver in self.named)
 
     @property
     def destinations(self) -> tuple[NamedReceiver, ...]:

@@ -35,7 +35,7 @@ def plan_notifications(
 
     `standby_node` is as for `plan_setup`. Raises InvalidInput.
     """
-    receiver_count = len(set(receivers._replace(named=state.receivers.named).entries))
+    receiver_count = receivers._replace(named=state.receivers.named).delivery_count
     if not receiver_count:
         raise InvalidInput(_("Enter an email recipient or a webhook URL."))
     central_node = default_central_node(state)

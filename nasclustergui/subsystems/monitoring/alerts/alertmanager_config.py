@@ -3,6 +3,7 @@
 Secret URLs and tokens appear as references (see `webhooks`), which receivers.sh replaces on the node.
 """
 
+import re
 from typing import Any
 
 from nasclustergui.subsystems.monitoring.alerts import causes, webhooks
@@ -39,6 +40,7 @@ _MATCHERS = {  # The test notification has the severity "test" and matches all
     SeverityFilter.CRITICAL: ['severity=~"critical|test"'],
     SeverityFilter.WARNING: ['severity!="critical"'],
 }
+_DOMAIN = re.compile(r"@([A-Za-z0-9-]+(?:\.[A-Za-z0-9-]+)+)>?$")
 _EMAIL_RECEIVER = "email"  # For the addresses without a name, which are grouped otherwise than the webhooks
 
 
@@ -65,8 +67,11 @@ def render_alertmanager_config(receivers: Receivers, node: str, *, peer: str = "
     ]
     for receiver in receivers.named:
         name = f"{receiver.kind}-{receiver.name}"
-        integration, config = _integration_config(receiver, receivers, use_teams_relay)
-        entries.append({"name": name, f"{integration}_configs": [{**config, "send_resolved": True}]})
+        entry: dict[str, Any] = {"name": name}
+        for delivery in receiver.deliveries:
+            integration, config = _integration_config(delivery, receivers, use_teams_relay)
+            entry.setdefault(f"{integration}_configs", []).append({**config, "send_resolved": True})
+        entries.append(entry)
         grouping = {} if receiver.kind is ReceiverKind.WEBHOOK else message_grouping
         routes.append({"receiver": name, "matchers": [*_MATCHERS[receiver.severity]], "continue": True, **grouping})
     entries += routine_receivers(receivers, _email_config)
@@ -94,6 +99,8 @@ def _email_config(recipients: str, receivers: Receivers) -> dict[str, Any]:
         "text": mail_template(),
         "html": "",
     }
+    if domain := _DOMAIN.search(receivers.sender):
+        config["hello"] = domain[1]  # Relays such as Google's hang up on the default, "localhost".
     if receivers.smtp_user:
         config |= {"auth_username": receivers.smtp_user, "auth_password_file": SMTP_PASSWORD_FILE}
     return config

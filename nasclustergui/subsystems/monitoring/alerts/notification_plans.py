@@ -171,7 +171,9 @@ def webhook_warnings(node: str, unavailable: Sequence[str]) -> list[Consequence]
 def plan_test_notification(state: MonitoringState, cluster: str) -> Plan:
     """Plan sending a test notification from each Alertmanager. Raises InvalidInput if there is no receiver."""
     node_states = nodes_running_managed(state, ALERTMANAGER)
-    receiver_count = len(state.receivers.entries)
+    # Until the cluster is updated, the addresses of a receiver share one message.
+    is_outdated = any(node_state.has_outdated_messages for node_state in node_states)
+    receiver_count = len(state.receivers.entries) if is_outdated else state.receivers.delivery_count
     if not (node_states and receiver_count):
         raise InvalidInput(
             _("Alertmanager has no receivers yet."), hint=_("Add receivers under “Email and webhooks…”.")

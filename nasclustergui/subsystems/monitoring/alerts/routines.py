@@ -25,10 +25,10 @@ def alert_labels(routine: str) -> dict[str, str]:
 def report_recipients(receivers: Receivers) -> tuple[str, ...]:
     """Return the email addresses, except those that want only critical alerts."""
     addresses = (
-        address.strip()
+        delivery.recipient
         for receiver in receivers.entries
         if receiver.kind is ReceiverKind.EMAIL and receiver.severity is not SeverityFilter.CRITICAL
-        for address in (receiver.recipient.split(",") if receiver in receivers.named else [receiver.recipient])
+        for delivery in (receiver.deliveries if receiver in receivers.named else [receiver])
     )
     return tuple(dict.fromkeys(addresses))
 

@@ -227,5 +227,5 @@ def test_returning_node_does_not_report_its_own_absence(tmp_path: Path) -> None:
         command = ("amtool", "config", "routes", "test", f"--config.file={file}", "alertname=node-silent", *labels)
         return subprocess.check_output(command, text=True).strip()
 
-    assert receivers("node=nas1", "instance=nas1:9090") == "nascluster-messages-1"
+    assert receivers("node=nas1", "instance=nas1:9090") == "nascluster-messages-2"
     assert receivers("node=nas1", "instance=127.0.0.1:9100") == receivers("node=nas2") == "email,people"
