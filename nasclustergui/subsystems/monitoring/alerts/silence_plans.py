@@ -63,10 +63,12 @@ def plan_silence(state: MonitoringState, silence: Silence, cluster: str, problem
         )
     if _has_receivers(state) and (rules := unsilenced_rules(silence)):
         note = _("Email and webhook notifications continue, because these rules also report other problems: {rules}.")
+        is_about_node = all(key.startswith("nodes/") for key in silence.problem_key_prefixes)
+        advice = _("Silence the node to stop them.") if is_about_node else ""
         consequence = Consequence(
             Severity.WARN,
             _("Silenced alerts stay listed, but are not counted"),
-            join_sentences(silence.reason, note.format(rules=", ".join(rules))),
+            join_sentences(silence.reason, note.format(rules=", ".join(rules)), advice),
         )
     before = next((item for item in state.silences if item.id == silence.id), None)
     step = store_setting_step(state, title, key=f"silences/{silence.id}", value=silence, cluster=cluster, before=before)
