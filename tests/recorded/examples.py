@@ -6,7 +6,7 @@ import inspect
 import sys
 import types
 import typing
-from annotationlib import Format
+from annotationlib import Format, get_annotations
 from enum import Enum
 from functools import cache
 from pathlib import Path
@@ -116,10 +116,20 @@ def hints(annotated: Any) -> dict[str, Any]:
     missing = {parameter.__name__: parameter for parameter in getattr(owner, "__type_params__", ())}
     while True:
         try:
-            return typing.get_type_hints(annotated, localns=missing)
+            return _evaluate_annotations(annotated, missing)
         except NameError as error:
             modules = [vars(module) for name, module in sys.modules.items() if name.startswith(PACKAGE)]
             missing[error.name] = next((m[error.name] for m in modules if inspect.isclass(m.get(error.name))), Mock)
+
+
+def _evaluate_annotations(annotated: Any, extra_names: dict[str, Any]) -> dict[str, Any]:
+    """Evaluate the annotations from their text, since deferred annotations cannot be given further names."""
+    evaluated = {}
+    for each in reversed(annotated.__mro__) if inspect.isclass(annotated) else (inspect.unwrap(annotated),):
+        texts = types.SimpleNamespace(__annotations__=get_annotations(each, format=Format.STRING))
+        parameters = {parameter.__name__: parameter for parameter in getattr(each, "__type_params__", ())}
+        evaluated |= typing.get_type_hints(texts, vars(sys.modules[each.__module__]), parameters | extra_names)
+    return evaluated
 
 
 def _volume(kind: VolumeType, *nodes: int) -> Volume:
