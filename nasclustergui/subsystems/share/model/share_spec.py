@@ -2,6 +2,9 @@
 
 from dataclasses import dataclass
 from enum import StrEnum
+from typing import NamedTuple
+
+from nasclustergui.core.plan import Consequence, Step
 
 COMMON_GROUP = "users"  # It has the ID 100 on all usual distributions.
 GROUP_PREFIXES = "@+&"  # These mark a group in Samba's lists of users.
@@ -82,3 +85,9 @@ class ShareSpec:
     @property
     def has_limit(self) -> bool:
         return bool(self.size_limit or self.user_limit)
+
+
+class SizeLimitChange(NamedTuple):
+    steps: tuple[Step, ...] = ()
+    consequences: tuple[Consequence, ...] = ()
+    locked_resources: tuple[str, ...] = ()

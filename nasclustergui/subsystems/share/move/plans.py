@@ -27,6 +27,7 @@ from nasclustergui.subsystems.share.model.move import (
     with_record,
 )
 from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.share_spec import SizeLimitChange
 from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
 from nasclustergui.subsystems.share.move import steps
@@ -36,7 +37,6 @@ from nasclustergui.subsystems.share.move.read import MoveFacts
 from nasclustergui.subsystems.share.move.steps import MountedLocation
 from nasclustergui.subsystems.share.move.validation import mount_path, refuse_unfinished_import, resolve_move
 from nasclustergui.subsystems.share.round_trips import VolumeRoot, new_share_steps
-from nasclustergui.subsystems.share.samba.steps import SizeLimitChange
 from nasclustergui.subsystems.share.smb.plans import require_features, require_modules
 from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
 from nasclustergui.subsystems.share.storage.conversion import convert_share

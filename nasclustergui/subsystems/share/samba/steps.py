@@ -1,12 +1,11 @@
 """The steps of the plans for SMB shares."""
 
 from collections.abc import Mapping
-from typing import NamedTuple
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.internal_names import INTERNAL_NAMES
-from nasclustergui.core.plan import Consequence, FileChange, Risk, Step, in_parallel
+from nasclustergui.core.plan import FileChange, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.scripts import shell
@@ -14,13 +13,6 @@ from nasclustergui.subsystems.share.checks import ShareParameterIs, ShareStored
 from nasclustergui.subsystems.share.model.share_spec import COMMON_GROUP, SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
-
-
-class SizeLimitChange(NamedTuple):
-    steps: tuple[Step, ...] = ()
-    consequences: tuple[Consequence, ...] = ()
-    locked_resources: tuple[str, ...] = ()
-
 
 Parameters = Mapping[str, str] | None  # None stands for a share that does not exist.
 

@@ -61,7 +61,7 @@ from nasclustergui.subsystems.share.guards import require_admin_node, require_al
 from nasclustergui.subsystems.share.home_folders.plans import UserLimitChange, user_limit_change
 from nasclustergui.subsystems.share.model.move import move_record
 from nasclustergui.subsystems.share.model.nodes import ShareNode
-from nasclustergui.subsystems.share.model.share_spec import SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.model.share_spec import SharePurpose, ShareSpec, SizeLimitChange
 from nasclustergui.subsystems.share.model.shares import SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
 from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
@@ -72,7 +72,6 @@ from nasclustergui.subsystems.share.samba.bin_cleaner import cleaner_steps
 from nasclustergui.subsystems.share.samba.bin_guard import missing_guard_steps
 from nasclustergui.subsystems.share.samba.change_log_steps import prepare_change_log
 from nasclustergui.subsystems.share.samba.steps import (
-    SizeLimitChange,
     directory_step,
     disconnect_steps,
     global_parameter_step,

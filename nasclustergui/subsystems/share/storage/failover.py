@@ -10,9 +10,9 @@ from nasclustergui.subsystems.share.config.domain import volume_dns_name
 from nasclustergui.subsystems.share.guards import require_holder
 from nasclustergui.subsystems.share.model.failover import failover_volume_id
 from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.share_spec import SizeLimitChange
 from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.model.state import DRIVER
-from nasclustergui.subsystems.share.samba.steps import SizeLimitChange
 from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage
 
 # btrfs assigns new device numbers at each mount, so a file's ID could equal that of a file on another node. Despite its

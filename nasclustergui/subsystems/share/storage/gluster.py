@@ -15,10 +15,10 @@ from nasclustergui.subsystems.share.config.versions import has_unchecked_version
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.holders.local_locks import clustered_lock_steps
 from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.share_spec import SizeLimitChange
 from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.probes import volume_causes
-from nasclustergui.subsystems.share.samba.steps import SizeLimitChange
 from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage
 from nasclustergui.subsystems.share.volume_options import (
     hide_snapshots_step,

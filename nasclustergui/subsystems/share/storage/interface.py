@@ -9,9 +9,9 @@ from nasclustergui.core.share_volume import ShareVolume
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model.nodes import ShareNode
+from nasclustergui.subsystems.share.model.share_spec import SizeLimitChange
 from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.model.state import ShareState
-from nasclustergui.subsystems.share.samba.steps import SizeLimitChange
 
 
 @dataclass(frozen=True)

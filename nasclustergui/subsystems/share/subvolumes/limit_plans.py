@@ -10,8 +10,8 @@ from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.guards import require_mounted_volume
 from nasclustergui.subsystems.share.model.failover import FailoverVolume, failover_mount_point
+from nasclustergui.subsystems.share.model.share_spec import SizeLimitChange
 from nasclustergui.subsystems.share.model.state import ShareState
-from nasclustergui.subsystems.share.samba.steps import SizeLimitChange
 from nasclustergui.subsystems.share.subvolumes.steps import preparation_steps, subvolume_command
 
 
