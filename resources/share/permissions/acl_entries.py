@@ -1,4 +1,4 @@
-"""The entries of ACLs, as the application's permissions/model.py describes them."""
+"""The entries of ACLs, as the application's model/permissions.py describes them."""
 
 from typing import Any
 
