@@ -223,7 +223,7 @@ def test_damaged_settings_fall_back_to_defaults(tmp_path: Path) -> None:
     path.write_bytes(b"\xff")
     settings, problem = load_settings(path)
     assert settings == Settings()
-    assert "not a UTF-8" in str(problem)
+    assert "not encoded in UTF-8" in str(problem)
     path.write_text('theme = "pink"\ntext_scale = 9000\npoll_seconds = true\nunknown = 1\nlanguage = "de"')
     assert load_settings(path) == (Settings(text_scale=200, language="de"), None)
 
