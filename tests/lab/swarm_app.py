@@ -106,8 +106,9 @@ class SwarmApp(App):
         return self.open_dialog()
 
     def open_dialog(self) -> Any:
-        """Return the open dialog."""
-        found = [dialog for part in self.docker.tables.values() if isinstance(dialog := part.dialog, FormDialog)]
+        """Return the open dialog, and not the hidden form that a failed job has kept."""
+        dialogs = (part.dialog for part in self.docker.tables.values())
+        found = [dialog for dialog in dialogs if isinstance(dialog, FormDialog) and dialog.isVisible()]
         assert found, "no dialog"
         return found[0]
 
