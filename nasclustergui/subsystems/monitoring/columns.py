@@ -10,13 +10,8 @@ from dataclasses import replace
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_duration
-from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import (
-    builtin_records,
-    prometheus_only_rules,
-)
-from nasclustergui.subsystems.monitoring.alerts.builtin.record import (
-    Measure,
-)
+from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_records, prometheus_only_rules
+from nasclustergui.subsystems.monitoring.alerts.builtin.record import Measure
 from nasclustergui.subsystems.monitoring.alerts.delivery import find_central_node, out_of_sync_rules
 from nasclustergui.subsystems.monitoring.alerts.status_text import condition_text, format_value
 from nasclustergui.subsystems.monitoring.alerts.suppression import silence_scope

@@ -6,9 +6,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.monitoring.alerts.answers import COPIES_TEMPLATE, OUTCOME_TEMPLATE, WORK_TEMPLATE
 from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_records
 from nasclustergui.subsystems.monitoring.alerts.builtin.gluster import BRICK_DISKS
-from nasclustergui.subsystems.monitoring.alerts.builtin.record import (
-    BuiltinRule,
-)
+from nasclustergui.subsystems.monitoring.alerts.builtin.record import BuiltinRule
 from nasclustergui.subsystems.monitoring.alerts.causes import IN_DOUBT, NODE_RULE
 from nasclustergui.subsystems.monitoring.alerts.status_text import condition_text
 from nasclustergui.subsystems.monitoring.model import AlertRule

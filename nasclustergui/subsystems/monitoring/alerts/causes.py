@@ -7,11 +7,7 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_records, rules_in_group
-from nasclustergui.subsystems.monitoring.alerts.builtin.record import (
-    BuiltinRule,
-    Evidence,
-    MessageGroup,
-)
+from nasclustergui.subsystems.monitoring.alerts.builtin.record import BuiltinRule, Evidence, MessageGroup
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 from nasclustergui.subsystems.monitoring.model import NODE_EXPORTER, PORTS
 
@@ -58,17 +54,17 @@ def membership_rules() -> Iterator[RecordingRule]:
     yield RecordingRule(IN_DOUBT, f"count({CUT_OFF} or {was_minority} or {has_just_halved})")
 
 
-def guard_builtin_rule(record: BuiltinRule, query: str, condition: str, firing: str) -> str:
+def guard_builtin_rule(record: BuiltinRule, condition: str, firing: str) -> str:
     """Return the expression with which Prometheus evaluates a built-in rule.
 
-    `query` is the rule's value, `condition` its comparison with the threshold, and `firing` its current alerts.
+    `condition` compares the rule's value with its threshold, and `firing` selects its current alerts.
     """
     if record.name == NODE_RULE:
         return _frozen(f"({condition}) or ({firing} and on ({NODE_LABEL}) {_RETURNING})", firing, f"on () {CUT_OFF}")
     if record.lingers:
         condition = f"({condition}) or ({firing} and last_over_time(({condition}){_LINGER}))"
     if record.evidence is Evidence.ANY_NODE:
-        condition = f"({condition}) or (({firing} unless ({query})) and on () {NODE_AWAY})"
+        condition = f"({condition}) or (({firing} unless ({record.rule.query})) and on () {NODE_AWAY})"
     doubt = CUT_OFF if record.evidence is Evidence.OWN_NODE else IN_DOUBT
     gates = [f"on () {doubt}", f"on ({NODE_LABEL}) {NODE_AWAY}"]
     if record.group is MessageGroup.OUTAGE:

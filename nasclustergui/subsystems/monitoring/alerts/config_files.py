@@ -89,7 +89,7 @@ def _builtin_meanings() -> frozenset[tuple[str, str, str, bool]]:
 def _guarded_expression(rule: AlertRule) -> str:
     firing = f"max without (alertname, alertstate, severity) ({_firing_alerts(rule)})"
     if _has_builtin_meaning(rule):
-        return guard_builtin_rule(builtin_records()[rule.name], rule.query, rule_expression(rule), firing)
+        return guard_builtin_rule(builtin_records()[rule.name], rule_expression(rule), firing)
     return guard_custom_rule(rule_expression(rule), firing)
 
 

@@ -12,9 +12,7 @@ from nasclustergui.core.plan import Step, as_bookkeeping
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.monitoring.alerts.builtin.catalog import builtin_records
-from nasclustergui.subsystems.monitoring.alerts.builtin.record import (
-    PlannedOutage,
-)
+from nasclustergui.subsystems.monitoring.alerts.builtin.record import PlannedOutage
 from nasclustergui.subsystems.monitoring.alerts.config_files import quote_promql
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 from nasclustergui.subsystems.monitoring.parse import START_SILENCE_MARK

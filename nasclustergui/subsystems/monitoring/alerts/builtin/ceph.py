@@ -19,6 +19,7 @@ _CEPH_ERROR_QUERY = (
     "or 1 - max(nascluster_ceph_responds)"
 )
 _CEPH_CHECKS = 'query "max by (code) (nascluster_ceph_check)" | sortByLabel "code"'
+_CHECK_CODES = f"{{{{ range {_CEPH_CHECKS} }}}} ({{{{ .Labels.code }}}}){{{{ end }}}}"
 _CEPH_OUTAGE_CHECKS = (  # What Ceph reports while a node is down, or in maintenance
     "(MON|MGR|OSD|OSD_HOST|OSD_RACK)_DOWN|PG_DEGRADED|PG_AVAILABILITY|MDS_INSUFFICIENT_STANDBY|OSDMAP_FLAGS|OSD_FLAGS|"
     "OSD_SLOW_PING_TIME_.*|SLOW_OPS"
@@ -40,7 +41,7 @@ def ceph_rules() -> Iterator[BuiltinRule]:
             event=_("Ceph has a serious fault"),
             ending=_("Ceph's serious fault has ended"),
             risk=_("Data in Ceph may be unavailable or damaged."),
-            particulars=f"{{{{ range {_CEPH_CHECKS} }}}} ({{{{ .Labels.code }}}}){{{{ end }}}}",
+            particulars=_CHECK_CODES,
         ),
         problems=(among_others("ceph/(blocked|check/.+|cephfs/[^/]+/outage/unavailable|rule/[^/]+/shortfall)"),),
         names_node=False,
@@ -61,7 +62,7 @@ def ceph_rules() -> Iterator[BuiltinRule]:
         message=RuleMessage(
             event=_("Ceph reports a warning"),
             ending=_("Ceph's warning has ended"),
-            particulars=f"{{{{ range {_CEPH_CHECKS} }}}} ({{{{ .Labels.code }}}}){{{{ end }}}}",
+            particulars=_CHECK_CODES,
         ),
         problems=(among_others("ceph/(check/.+|cephfs/[^/]+/outage/read-only)"),),
         names_node=False,
