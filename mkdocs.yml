@@ -50,6 +50,7 @@ nav:
               - user/getting-started/search.md
               - user/getting-started/tables.md
           - Storage:
+              - user/storage/disks-and-space.md
               - user/storage/volumes.md
               - user/storage/layout.md
               - user/storage/prepare-disk.md
@@ -188,6 +189,7 @@ nav:
               - de/getting-started/search.md
               - de/getting-started/tables.md
           - Speicher:
+              - de/storage/disks-and-space.md
               - de/storage/volumes.md
               - de/storage/layout.md
               - de/storage/prepare-disk.md

@@ -60,7 +60,7 @@ class RegistryEntry(NamedTuple):
         return self.package.rpartition(".")[2]
 
 
-_LEADING_PAGES = ("overview", "share", "people", "protection", "nodes")  # The top of the sidebar, in order
+_LEADING_PAGES = ("overview", "share", "people", "protection", "storage", "nodes")  # The top of the sidebar, in order
 
 
 def registry_entries() -> tuple[RegistryEntry, ...]:
@@ -116,6 +116,13 @@ def registry_entries() -> tuple[RegistryEntry, ...]:
             title=_("Protection"),
             group=Group.CLUSTER,
             keywords="protection backups restic drills",
+        ),
+        RegistryEntry(
+            id="storage",
+            icon="hard-drive",
+            title=_("Storage"),
+            group=Group.CLUSTER,
+            keywords="storage disks drives volumes space capacity",
         ),
         RegistryEntry(
             id="access",
@@ -273,7 +280,7 @@ def sidebar_groups() -> list[tuple[str, list[RegistryEntry]]]:
     pages.sort(key=lambda entry: positions.get(entry.id, len(positions)))
     headings = {
         Group.CLUSTER: "",
-        Group.STORAGE: _("Storage"),
+        Group.STORAGE: _("Storage services"),
         Group.CLIENT_ACCESS: _("Client access"),
         Group.CONTAINERS: _("Containers"),
         Group.CONFIGURATION: _("Configuration"),

@@ -101,6 +101,9 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> Comm
     cluster = commands.add_parser("cluster", help=_("shut down, start, back up or restore the whole cluster"))
     if argv is None or "cluster" in argv:
         import_module("nasclustergui.cluster.parser").add_commands(cluster)
+    storage = commands.add_parser("storage", help=_("show disks and usable space, add space, or replace a disk"))
+    if argv is None or "storage" in argv:
+        import_module("nasclustergui.cluster.storage.parser").add_commands(storage)
     failover = commands.add_parser("failover-volume", help=_("manage failover volumes for fast shares"))
     if argv is None or "failover-volume" in argv:
         import_module("nasclustergui.subsystems.share.failover.arguments").add_commands(failover)
@@ -151,7 +154,7 @@ def _command_sections() -> dict[str, tuple[str, ...]]:
         _("status and history"): ("status", "alerts", "timeline", "probe", "drift", "discovery", "audit", "incident"),
         _("nodes and cluster"): ("node", "cluster", "setup", "add-service"),
         _("storage, shares and backups"): (
-            *("gluster", "ceph", "drbd", "failover-volume"),
+            *("storage", "gluster", "ceph", "drbd", "failover-volume"),
             *("share", "usage", "access", "backup", "restore"),
         ),
         _("applications"): ("balancer", "docker", "k3s", "scaling"),

@@ -23,6 +23,8 @@ _LIVE_ACTION_PREFIXES = (
     "power.start",
     "power.ups_",
     "s3.remove-gateway",
+    "storage.add-space",
+    "storage.replace-disk",
     "terminal.",
 )
 

@@ -42,6 +42,7 @@ from nasclustergui.cluster.s3_setup.flow import S3SetupFlow
 from nasclustergui.cluster.services.flow import FollowServiceFlow
 from nasclustergui.cluster.services.page import ServiceDiscoveryPage
 from nasclustergui.cluster.side_effects.watch import SideEffectWatch
+from nasclustergui.cluster.storage.page import StoragePage
 from nasclustergui.cluster.store_switch.flow import CopyKeysFlow
 from nasclustergui.core.actions import live_cluster_text
 from nasclustergui.core.clock import wall_time
@@ -122,6 +123,7 @@ class Workspace(QObject):
         self.alerts = create_alerts_page(session, jobs)
         self.probes_page = ProbesPage(session, jobs)
         self.protection_page = ProtectionPage(session, jobs)
+        self.storage_page = StoragePage(session.profile, self.machine_monitor.poll_all)
         self.access_page = AccessPage(session, jobs)
         self.timeline = TimelinePage()
         self.availability_log = AvailabilityLog(session.profile.name, jobs, self)
@@ -207,6 +209,7 @@ class Workspace(QObject):
             self.alerts,
             self.probes_page,
             self.protection_page,
+            self.storage_page,
             self.access_page,
             self.timeline,
             self.audit,
@@ -326,6 +329,7 @@ class Workspace(QObject):
         self.alerts.set_state(state)
         self.probes_page.set_state(state, controller.verdict.object_statuses)
         self.protection_page.set_cluster_state(state, controller.problems)
+        self.storage_page.set_cluster_state(state, controller.problems)
         self.access_page.set_cluster_state(state)
         if self.share_summaries is not None:
             self.share_summaries.set_state(state)
@@ -581,6 +585,7 @@ class Workspace(QObject):
         self.drift.schedule_refresh()
         self.nodes_page.check_again()
         self.audit.refresh_now()
+        self.storage_page.refresh_now()
         self.overview.refresh_checklist()
         self.service_discovery.refresh_now()
         if isinstance(error, PlanChanged) and self.plan_dialog is None:

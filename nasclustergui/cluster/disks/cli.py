@@ -43,22 +43,22 @@ def list_disks(session: Session, options: Namespace) -> Exit:
     return report_node_errors(errors, options)
 
 
+def read_state_with_disks(session: Session, job: Job) -> ClusterState:
+    inspector = session.nodes_manager.inspector
+    state = session.read_all(job)
+    inspector.read_all([node.name for node in state.nodes.nodes if node.online], job)
+    details = {node.name: inspector.cached_details(node.name) or MachineDetails() for node in state.nodes.nodes}
+    return replace(state, machine_details=details)
+
+
 def show_status(session: Session, options: Namespace) -> Exit:
     """Print the health of all disks. Return FAILED if one is failing."""
-    inspector = session.nodes_manager.inspector
-
-    def read(job: Job) -> ClusterState:
-        state = session.read_all(job)
-        inspector.read_all([node.name for node in state.nodes.nodes if node.online], job)
-        details = {node.name: inspector.cached_details(node.name) or MachineDetails() for node in state.nodes.nodes}
-        return replace(state, machine_details=details)
-
-    state = run_without_progress("disks", read)
+    state = run_without_progress("disks", partial(read_state_with_disks, session))
     disks = cluster_disks(state)
     errors = {name: _("The disks of {nodes} have not been read.").format(nodes=name) for name in unlisted_nodes(state)}
     errors |= {name: error for name, item in state.machine_details.items() if (error := item.error or item.smart_error)}
     columns: list[Column[ClusterDisk]] = [*disk_columns(), Column(_("Details"), lambda disk: disk.findings or None)]
-    data = {"disks": list(map(_health_data, disks)), "errors": errors}
+    data = {"disks": list(map(health_data, disks)), "errors": errors}
     print_result(options, data, build_text_rows(columns, disks), _("No entries."))
     for subsystem in subsystems():
         if read_error := state.read_errors.get(subsystem.id):
@@ -128,7 +128,7 @@ def _disk_data(node: str, device: SurveyedDevice) -> dict[str, object]:
     }
 
 
-def _health_data(disk: ClusterDisk) -> dict[str, object]:
+def health_data(disk: ClusterDisk) -> dict[str, object]:
     return {
         "node": disk.node,
         "device": disk.device.path,

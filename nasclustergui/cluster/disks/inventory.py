@@ -19,8 +19,6 @@ from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
-SHOW_DISKS_ACTION = "nodes.all-disks"
-
 
 class ClusterDisk(NamedTuple):
     """One disk.

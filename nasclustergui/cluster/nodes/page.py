@@ -8,8 +8,6 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.activity.model import SHOW_ACTIVITY_ACTION
 from nasclustergui.cluster.activity.view import ActivityTab
-from nasclustergui.cluster.disks.inventory import SHOW_DISKS_ACTION
-from nasclustergui.cluster.disks.inventory_view import ClusterDisksTab
 from nasclustergui.cluster.nodes.actions import node_actions
 from nasclustergui.cluster.nodes.charts import NodeCharts
 from nasclustergui.cluster.nodes.detail import NodePage, NodePane
@@ -87,7 +85,6 @@ class NodesPage(Page):
         self.ups_banner.hide()
         tabs = [
             Tab("nodes", _("Nodes"), table),
-            Tab("disks", _("Disks"), lambda: self.disks_tab),
             Tab("activity", _("Why is it slow?"), lambda: self.activity_tab),
         ]
         self.set_page_layout(PageLayout(_("Nodes"), tabs, banners=[self.ups_banner]))
@@ -145,22 +142,12 @@ class NodesPage(Page):
         return page
 
     @cached_property
-    def disks_tab(self) -> ClusterDisksTab:
-        return ClusterDisksTab(self._read_disks)
-
-    @cached_property
     def activity_tab(self) -> ActivityTab:
         return ActivityTab(self._activity_reader)
 
     def _on_tab_changed(self) -> None:
-        if self.page_layout.tabs.current_id == "disks":
-            self._read_disks()
         if self._state is not None:
             self._show(self._state)
-
-    def _read_disks(self) -> None:
-        if self._monitor is not None:
-            self._monitor.poll_all()
 
     # ---- Called by the window
 
@@ -208,9 +195,9 @@ class NodesPage(Page):
         tabs = {"node.open": SUMMARY_TAB} | {f"nodes.{tab_id}": tab_id for tab_id in MACHINE_TABS}
         if action == "nodes.add":
             self.create_new()
-        elif action_id in (SHOW_DISKS_ACTION, SHOW_ACTIVITY_ACTION):
+        elif action_id == SHOW_ACTIVITY_ACTION:
             self.page_layout.close_detail()
-            self.page_layout.tabs.show_tab("disks" if action_id == SHOW_DISKS_ACTION else "activity")
+            self.page_layout.tabs.show_tab("activity")
         elif action_id in tabs:
             return self.open_node(name, tabs[action_id])
         elif action_id == "nodes.show":
@@ -283,9 +270,6 @@ class NodesPage(Page):
 
     def _show(self, state: ClusterState) -> None:
         show_ups(self.ups_banner, state)
-        if self.page_layout.tabs.current_id == "disks":
-            self.disks_tab.show_state(state)
-            return
         if self.page_layout.tabs.current_id == "activity":
             self.activity_tab.show_state(state)
             return

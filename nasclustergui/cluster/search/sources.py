@@ -8,12 +8,12 @@ from typing import Any
 from nasclustergui.cluster.activity.model import SHOW_ACTIVITY_ACTION
 from nasclustergui.cluster.add_service.search import offer_items
 from nasclustergui.cluster.alerts.actions import SHOW_ALERTS_ACTION, alert_actions
-from nasclustergui.cluster.disks.inventory import SHOW_DISKS_ACTION
 from nasclustergui.cluster.drift.actions import drift_actions
 from nasclustergui.cluster.file_server.protection.actions import SHOW_DATA_ACTION, protection_actions
 from nasclustergui.cluster.nodes.actions import node_actions
 from nasclustergui.cluster.search.index import SearchIndex
 from nasclustergui.cluster.services.actions import service_actions
+from nasclustergui.cluster.storage.actions import SHOW_DISKS_ACTION
 from nasclustergui.core.actions import action_items
 from nasclustergui.core.bugs import as_nas_error, log_bug
 from nasclustergui.core.errors import Cancelled
@@ -55,7 +55,7 @@ def _stateless_items(state: ClusterState, _job: Job) -> Iterator[SearchItem]:
     yield from cluster_action_items(state.profile)
     keywords = "disks drives smart health serial number temperature wear"
     yield SearchItem(
-        _("Disks"), SHOW_DISKS_ACTION, SearchKind.PAGE, "hard-drive", parent_name=_("Nodes"), keywords=keywords
+        _("Disks"), SHOW_DISKS_ACTION, SearchKind.PAGE, "hard-drive", parent_name=_("Storage"), keywords=keywords
     )
     keywords = "slow activity top busiest processes load bottleneck"
     yield SearchItem(

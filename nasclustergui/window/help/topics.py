@@ -22,7 +22,7 @@ MODULE_TOPICS = {
     "cluster.disks": "prepare-disk",
     "cluster.activity": "nodes#why-is-it-slow",
     "cluster.discovery.etcd_tls_dialog": "connect",
-    "cluster.disks.inventory_view": "nodes#all-disks",
+    "cluster.storage": "disks-and-space",
     "cluster.drift": "drift",
     "cluster.impact": "overview#simulate-failures",
     "cluster.incident": "incident-bundle",

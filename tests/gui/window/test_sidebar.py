@@ -74,8 +74,8 @@ def rows(window: MainWindow) -> list[str]:
 
 def test_pages_are_listed_in_groups(all_services: Workspace) -> None:
     assert rows(all_services.main_window) == [
-        *("Overview", "Shares", "People", "Protection", "Nodes"),
-        *("Storage", "GlusterFS", "Ceph", "DRBD", "Access"),
+        *("Overview", "Shares", "People", "Protection", "Storage", "Nodes"),
+        *("Storage services", "GlusterFS", "Ceph", "DRBD", "Access"),
         *("Client access", "Load balancer"),
         *("Containers", "Docker Swarm", "K3s"),
         *("Configuration", "etcd", "Consul", "Service discovery", "Drift"),
@@ -88,7 +88,7 @@ def test_missing_services_are_left_out_with_their_headings(storage_only: Workspa
     window = storage_only.main_window
     read_docker(storage_only, WITHOUT_DOCKER)
     assert not {"Client access", "Load balancer", "Containers", "Docker Swarm", "etcd"} & set(rows(window))
-    assert rows(window)[:5] == ["Overview", "Protection", "Nodes", "Storage", "GlusterFS"]
+    assert rows(window)[:6] == ["Overview", "Protection", "Storage", "Nodes", "Storage services", "GlusterFS"]
     assert "config" not in window.pages
     missing = [entry.id for entry in window.missing_services()]
     assert missing == ["share", "ceph", "drbd", "balancer", "docker", "k3s", "config", "consul", "scaling"]
