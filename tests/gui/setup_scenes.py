@@ -16,7 +16,7 @@ from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.window.setup_wizard.wizard import SetupWizard
 from tests.support.setup_surveys import DESCRIPTION, inspection_of, report_with, survey
 
-STEP_COUNT = 8
+STEP_COUNT = 9
 
 
 def setup_wizards(window: QWidget | None, jobs: JobRunner) -> Iterator[SetupWizard]:

@@ -121,17 +121,18 @@ def open_office(
 
 
 def set_up(office: Office, *, uses_failover_volume: bool) -> None:
-    """Accept all defaults but the kind of volume."""
+    """Accept all defaults, of which a failover volume is one, or choose GlusterFS instead."""
     window = office.window
     assert window.opener.welcome is not None
     window.click(window.opener.welcome.setup_button)
     wizard = window.dialog(SetupWizard)
     log_in(window, wizard, office.folder, is_office=True)
     window.click(wizard.next_button)
-    if uses_failover_volume:
-        window.click(wizard.roles_step.storage.failover)
-    window.click(wizard.next_button)
     window.click(wizard.disks_step.select_all_button)
+    window.click(wizard.next_button)
+    if not uses_failover_volume:
+        window.click(wizard.storage_step.gluster.radio)
+    assert wizard.storage_step.failover.radio.isChecked() is uses_failover_volume, window.describe()
     window.click(wizard.next_button)
     services = wizard.services_step
     window.type(

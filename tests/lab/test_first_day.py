@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "bare": True, "blank_disks": 1, "authorized_key": False}
 
 
-def set_up_with_the_defaults(office: Office) -> None:
+def set_up_with_gluster(office: Office) -> None:
     first_day.set_up(office, uses_failover_volume=False)
     office.wait_for_answers("No user has been added yet", "Nobody can log in yet.", "All copies are online.")
     office.take_picture("overview")
@@ -50,7 +50,7 @@ def test_first_day(cluster: Lab, tmp_path: Path, output: Path) -> None:
     with first_day.open_office(cluster, tmp_path, tuple(FLOATING_ADDRESSES), output, "first-day") as office:
         first_day.run_day(
             office,
-            set_up_with_the_defaults,
+            set_up_with_gluster,
             first_day.add_user,
             first_day.save_first_files,
             first_day.send_test_mail,

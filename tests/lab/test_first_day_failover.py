@@ -7,9 +7,9 @@ import pytest
 from nasclustergui.cluster.file_server.checklist.model import ChecklistStep
 from nasclustergui.cluster.file_server.protection.model import ProtectionLevel
 from nasclustergui.cluster.file_server.protection.page import ProtectionPage
+from nasclustergui.cluster.setup.storage_kinds import DEFAULT_VOLUME
 from nasclustergui.local.profiles import find_profile
 from nasclustergui.window.setup_wizard.services_step import DEFAULT_SHARE
-from nasclustergui.window.setup_wizard.storage_choice import DEFAULT_VOLUME
 from tests.lab import disks, first_day
 from tests.lab.cluster import Lab
 from tests.lab.failover_cluster import holder

@@ -45,6 +45,7 @@ def create_cluster(window: FullWindow, output: Path, scratch: Path) -> None:
     window.click(wizard.next_button)
     window.click(wizard.disks_step.select_all_button)
     window.click(wizard.next_button)
+    window.click(wizard.next_button)
     wizard.services_step.smb_check.setChecked(True)
     window.type(wizard.services_step.smb_addresses, ", ".join(FLOATING_ADDRESSES))
     window.shot(output, "setup-services-smb", wizard)

@@ -75,6 +75,7 @@ class ServicesDescription:
         log_changes: Whether the first share logs who deletes or renames files.
         notifications: Whether a standby node runs Alertmanager too, so that the central node's failure is reported.
         disk_monitoring: Whether the nodes run the disks' self-tests and report failing disks to Prometheus.
+        server_name: The NetBIOS name that clustered SMB gets when it is set up, or "" for the default.
     """
 
     volume: str = ""
@@ -87,6 +88,7 @@ class ServicesDescription:
     notifications: bool = False
     disk_monitoring: bool = False
     log_changes: bool = False
+    server_name: str = ""
 
 
 @dataclass(frozen=True)

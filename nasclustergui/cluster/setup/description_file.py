@@ -40,6 +40,7 @@ KEY_TYPES: Mapping[str, Mapping[str, type]] = {
         "prometheus": bool,
         "logs": bool,
         "smb_addresses": tuple,
+        "server_name": str,
         "share": str,
         "log_changes": bool,
         "notifications": bool,

@@ -6,6 +6,7 @@ from ipaddress import IPv4Network, ip_interface, ip_network
 
 from nasclustergui.cluster.setup.description import ClusterDescription, FailoverVolumeDescription, MachineDescription
 from nasclustergui.cluster.setup.description_syntax import shorten
+from nasclustergui.cluster.setup.server_name import server_name_error
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.ip_addresses import is_ip_address, is_loopback
@@ -35,6 +36,7 @@ def description_errors(description: ClusterDescription) -> tuple[InvalidInput, .
         *machine_errors(description),
         *role_errors(description),
         *disk_errors(description),
+        *_check_failover_disks(description),
         *service_errors(description),
     )
 
@@ -114,7 +116,7 @@ def disk_errors(description: ClusterDescription) -> Iterator[InvalidInput]:
         field = f"nodes[{index}].disks"
         if machine.disks and machine.role is NodeRole.COMPUTE_ONLY:
             hint = _("Remove its disks, or make it a worker.")
-            yield _error(field, _("{value} is an edge node, which has no bricks."), machine.name, hint)
+            yield _error(field, _("{value} is an edge node, which stores no data."), machine.name, hint)
         seen = set()
         for disk in machine.disks:
             if not disk or not disk.isprintable() or "," in disk or ("/" in disk and not disk.startswith("/dev/")):
@@ -122,6 +124,9 @@ def disk_errors(description: ClusterDescription) -> Iterator[InvalidInput]:
             elif disk in seen:
                 yield _error(field, _("“{value}” is listed twice."), disk)
             seen.add(disk)
+
+
+def _check_failover_disks(description: ClusterDescription) -> Iterator[InvalidInput]:
     if not description.uses_gluster and sum(bool(machine.disks) for machine in description.machines) < REPLICA_COUNT:
         yield InvalidInput(_("A failover volume needs a disk in each of 3 machines."), field="failover_volume")
 
@@ -139,6 +144,9 @@ def service_errors(description: ClusterDescription) -> Iterator[InvalidInput]:
         yield from _check_virtual_ip(description)
     if description.services.smb_addresses:
         yield from _check_smb(description)
+    server_name = description.services.server_name
+    if server_name and (error := server_name_error(server_name, description)):
+        yield error
     if description.services.share:
         yield from _check_share(description)
     yield from _check_monitoring(description)

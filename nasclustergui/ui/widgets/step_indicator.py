@@ -1,16 +1,21 @@
 """The list that shows how far the user has come."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, BackgroundWidget, Icon, Label, col, row, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, BackgroundWidget, Icon, Label, as_widget, col, row, stretched
 
 
 class StepIndicator(BackgroundWidget):
     def __init__(self, titles: Sequence[str], *, is_compact: bool = False) -> None:
         self._entries = [(Icon("circle"), Label(title, "medium")) for title in titles]
-        rows = (row(icon, stretched(title), gap=10) for icon, title in self._entries)
+        self._rows = [as_widget(row(icon, stretched(title), gap=10)) for icon, title in self._entries]
         gap, margins = (8, (14, 12, 14, 12)) if is_compact else (16, (24, 20, 28, 20))
-        super().__init__("inset", col(*rows, FLEXIBLE_SPACE, gap=gap, margins=margins))
+        super().__init__("inset", col(*self._rows, FLEXIBLE_SPACE, gap=gap, margins=margins))
+
+    def set_skipped(self, indexes: Collection[int]) -> None:
+        """Hide these steps, and show all others."""
+        for index, widget in enumerate(self._rows):
+            widget.setVisible(index not in indexes)
 
     def set_current(self, current: int) -> None:
         for index, (icon, title) in enumerate(self._entries):

@@ -2,8 +2,12 @@
 
 from collections.abc import Sequence
 
+from PySide6.QtWidgets import QCheckBox
+
 from nasclustergui.cluster.setup.checks.model import CheckReport
 from nasclustergui.cluster.setup.description import ClusterDescription
+from nasclustergui.cluster.setup.description_validation import role_errors
+from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
@@ -20,7 +24,15 @@ class ChecksStep(WizardStep):
         super().__init__(_("Checks"))
         self.findings = FindingsView()
         self.report = CheckReport()
-        self.build_layout("", self.findings, FLEXIBLE_SPACE)
+        self.roles_check = QCheckBox(_("Choose the machines' roles, racks and addresses"))
+        self.roles_check.toggled.connect(self.edited)
+        self.build_layout("", self.findings, self.roles_check, FLEXIBLE_SPACE)
+
+    def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
+        needs_other_roles = any(role_errors(description))
+        self.roles_check.setVisible(self.is_office and not needs_other_roles)
+        if needs_other_roles:
+            self.roles_check.setChecked(True)
 
     def show_report(self, report: CheckReport) -> None:
         self.report = report
@@ -32,6 +44,7 @@ class ChecksStep(WizardStep):
             state = DisplayState.CRITICAL
             title = _("The setup cannot start yet")
             text = _("You can go on with roles and disks meanwhile. Everything is checked again before the plan.")
+            self.roles_check.setChecked(True)
         elif any(finding.severity >= Severity.UNKNOWN for finding in report.findings):
             state = DisplayState.WARNING
             title = _("The machines can be set up, with warnings")

@@ -1,4 +1,4 @@
-"""The fourth step: the disks to format as bricks or OSDs. None is selected until the user does so."""
+"""The disks that are to store the files, for either kind of storage. None is selected until the user does so."""
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
@@ -8,19 +8,16 @@ from PySide6.QtWidgets import QAbstractButton, QCheckBox, QLayout
 
 from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription
 from nasclustergui.cluster.setup.description_validation import disk_errors
-from nasclustergui.cluster.setup.thin_lvm import why_not_thin
 from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.errors import InvalidInput, NasError
-from nasclustergui.core.i18n import _, ngettext, summarize_names
+from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.model import DeviceState, DiskSurvey, SurveyedDevice
-from nasclustergui.machines.block_devices.text import describe_contents, state_label, thin_lvm_notice
-from nasclustergui.subsystems.ceph.osds.disk_plans import MIN_OSD_BYTES
+from nasclustergui.machines.block_devices.text import describe_contents, state_label
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     Label,
     Panel,
-    as_widget,
     button,
     clear_layout,
     col,
@@ -51,63 +48,27 @@ class DisksStep(WizardStep):
         self._cards = col(gap=10)
         self.total = Label("", "strong", wrap=True)
         self.select_all_button = button(_("Select all blank disks"), small=True, on_click=self._select_all)
-        self.thin_check = QCheckBox(_("Use thin LVM, for snapshots"))
-        self._thin_note = Label("", "caption", "text_muted", wrap=True)
-        self.thin_check.clicked.connect(self._choose_thin)
-        self._chosen_thin: bool | None = None  # None leaves the decision to the setup.
-        self._thin_unavailable = ""
-        self._uses_gluster = True
-        self._thin_option = as_widget(col(self.thin_check, self._thin_note, gap=2))
         heading = row(stretched(self.total), self.select_all_button)
-        self.build_layout(self._introduction_text(), heading, self._cards, self._thin_option, FLEXIBLE_SPACE)
-
-    def _introduction_text(self) -> str:
-        if self._uses_gluster:
-            return _("The selected disks are formatted with XFS. A disk that holds data must be wiped first.")
-        return _("The selected disks become Ceph's OSDs. A disk that holds data must be wiped first.")
+        introduction = _(
+            "Select the disks for the files. The setup formats them. A disk that holds data must be wiped first."
+        )
+        self.build_layout(introduction, heading, self._cards, FLEXIBLE_SPACE)
 
     def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
-        self._uses_gluster = description.uses_gluster
-        self.introduction.set_text(self._introduction_text())
-        self._thin_option.setVisible(self._uses_gluster)
         clear_layout(self._cards)
         self.choices = []
-        supports_thin = True
-        lacking_module = []
         for machine in description.storage_machines:
             survey = inspection.disks[machine.name]
             note = _("No disks were found.")
             if isinstance(survey, NasError):
                 note = survey.message_with_hint
                 survey = DiskSurvey(machine.name)
-            elif not survey.supports_thin:
-                lacking_module.append(machine.name)
-            supports_thin &= survey.supports_thin
             notes = [] if survey.devices else [Label(note, "caption", "text_secondary", wrap=True)]
             checked = inspection.report.machines.get(machine.name)
             rows = self._add_machine(machine, survey, checked.osds_by_disk if checked and checked.is_member else ())
             self._cards.addWidget(
                 Panel(col(Label(machine.name, "strong"), *notes, *rows, gap=4, margins=(14, 10, 14, 10)))
             )
-        self._chosen_thin = description.storage.thin_lvm
-        reason = _("The disks of some machines could not be read.")
-        if lacking_module:
-            reason = _("The kernel of {node} does not support thin LVM (module dm-thin-pool).")
-            reason = reason.format(node=summarize_names(lacking_module))
-        self._thin_unavailable = "" if supports_thin else reason
-        self._show_thin()
-
-    def _choose_thin(self) -> None:
-        self._chosen_thin = self.thin_check.isChecked()
-        self._show_thin()
-
-    def _show_thin(self) -> None:
-        """Show the user's choice, or else the default for the selected disks."""
-        disks = [choice.disk for choice in self._selected() if choice.disk]
-        reason = why_not_thin(disks) if disks else self._thin_unavailable
-        self.thin_check.setChecked(not reason if self._chosen_thin is None else self._chosen_thin)
-        self.thin_check.setEnabled(self.thin_check.isChecked() or not (reason and self._thin_unavailable))
-        self._thin_note.set_text(reason or thin_lvm_notice())
 
     def _add_machine(
         self, machine: MachineDescription, survey: DiskSurvey, osd_disks: Collection[str]
@@ -123,11 +84,8 @@ class DisksStep(WizardStep):
                 rows.append(self._add_choice(choice, str(error), is_selected=True))
         for device in survey.devices:
             is_osd = device.path in osd_disks and device.state is not DeviceState.BLANK
-            if self._uses_gluster:
-                is_prepared = device.state in (DeviceState.PREPARED, DeviceState.UNFINISHED)
-                is_usable = is_prepared or device in survey.blank_devices
-            else:
-                is_usable = is_osd or (device.state is DeviceState.BLANK and device.size >= MIN_OSD_BYTES)
+            is_prepared = device.state in (DeviceState.PREPARED, DeviceState.UNFINISHED)
+            is_usable = is_osd or is_prepared or device in survey.blank_devices
             problem = _("{disk} on {node} cannot be used.").format(disk=device.path, node=machine.name)
             check = QCheckBox(f"{device.path} · {format_size(device.size)}")
             name = described.get(device.path, device.stable_name)
@@ -145,7 +103,6 @@ class DisksStep(WizardStep):
         choice.check.setChecked(is_selected)
         choice.check.setEnabled(is_selected or not choice.problem)
         choice.check.toggled.connect(self.edited)
-        choice.check.toggled.connect(self._show_thin)
         role = "critical" if is_selected and choice.problem else "text_secondary"
         description = row(stretched(Label(details, "caption", role, wrap=True)))
         if choice.disk and can_wipe:
@@ -174,18 +131,14 @@ class DisksStep(WizardStep):
             replace(machine, disks=tuple(choice.name for choice in selected if choice.node == machine.name))
             for machine in description.machines
         )
-        return replace(description, machines=machines, storage=replace(description.storage, thin_lvm=self._chosen_thin))
+        return replace(description, machines=machines)
 
     def validate(self, description: ClusterDescription) -> Sequence[InvalidInput]:
         selected = self._selected()
-        text = ngettext(
-            "{n} disk selected, {size} before replication",
-            "{n} disks selected, {size} before replication",
-            len(selected),
-        )
+        text = ngettext("{n} disk selected, {size} in all", "{n} disks selected, {size} in all", len(selected))
         text = text.format(n=len(selected), size=format_size(sum(choice.size for choice in selected)))
-        if not selected and self._uses_gluster:
-            text = _("No disks selected. You can also prepare them later.")
+        if not selected:
+            text = _("No disks selected")
         self.total.set_text(text)
         return [*(InvalidInput(choice.problem) for choice in selected if choice.problem), *disk_errors(description)]
 
@@ -193,7 +146,7 @@ class DisksStep(WizardStep):
 def _details(device: SurveyedDevice, *, is_usable: bool, is_osd: bool) -> str:
     state = state_label(device.state)
     if is_osd:
-        state = _("OSD of this cluster")
+        state = _("In use by this cluster")
     elif not is_usable:
         state = _("Too small") if device.state is DeviceState.BLANK else f"{state}: {describe_contents(device)}"
     return " · ".join(filter(None, (state, device.model, device.serial)))

@@ -37,12 +37,16 @@ class DoneStep(WizardStep):
         )
         self.mount_line = CopyableLine("", prompt="#")
         self.smb_line = CopyableLine("", prompt="")
+        self.server_name_line = CopyableLine("", prompt="")
+        self._server_name_note = Label("", "body", "text_secondary", wrap=True)
+        self._server_name = as_widget(col(self._server_name_note, self.server_name_line))
         text = _("Clients connect to this address:")
         self._smb = as_widget(
             col(
                 Label(_("Share files over SMB"), "heading"),
                 Label(text, "body", "text_secondary", wrap=True),
                 self.smb_line,
+                self._server_name,
             )
         )
         self._next_note = Label("", "body", "text_secondary", wrap=True)
@@ -71,11 +75,18 @@ class DoneStep(WizardStep):
         self._mount_note.set_text(_mount_instruction(networks))
         self._mount.setVisible(bool(volume))
         self._smb.setVisible(bool(description.smb_addresses))
-        for address in description.smb_addresses[:1]:
-            self.smb_line.set_text(
-                "\\".join(filter(None, ("\\\\" + address.partition("/")[0], description.services.share)))
-            )
+        if description.smb_addresses:
+            self._show_smb(description)
         self._next_note.set_text(_next_step_text(has_smb=bool(description.smb_addresses)))
+
+    def _show_smb(self, description: ClusterDescription) -> None:
+        services = description.services
+        addresses = [address.partition("/")[0] for address in description.smb_addresses]
+        self.smb_line.set_text(_unc_path(addresses[0], services.share))
+        self._server_name.setVisible(bool(services.server_name))
+        self.server_name_line.set_text(_unc_path(services.server_name, services.share))
+        text = _("The server's name is {name}. Once your router or DNS server has it for {addresses}, this works too:")
+        self._server_name_note.set_text(text.format(name=services.server_name, addresses=", ".join(addresses)))
 
     def _choose_folder(self) -> None:
         if folder := QFileDialog.getExistingDirectory(self, _("Back up the certificate authority")):
@@ -87,6 +98,10 @@ class DoneStep(WizardStep):
         self.backup_banner.set_message(
             DisplayState.OK, _("The backup was saved"), allow_line_breaks(text.format(folder=folder))
         )
+
+
+def _unc_path(server: str, share: str) -> str:
+    return rf"\\{server}\{share}" if share else rf"\\{server}"
 
 
 def _next_step_text(*, has_smb: bool) -> str:

@@ -1,4 +1,4 @@
-"""The sixth step: a summary of the cluster, and the final checks that lead to the plan."""
+"""A summary of the cluster, and the final checks that lead to the plan."""
 
 from collections.abc import Iterator, Sequence
 
@@ -32,7 +32,8 @@ class PlanStep(WizardStep):
         )
 
     def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
-        self.summary.show_facts([Fact(name, value) for name, value in _summary(description) if value])
+        summary = _summary(description, is_office=self.is_office)
+        self.summary.show_facts([Fact(name, value) for name, value in summary if value])
 
     def show_proposal(self, proposal: SetupProposal) -> None:
         self.proposal = proposal
@@ -51,16 +52,17 @@ class PlanStep(WizardStep):
         return () if self.proposal and self.proposal.plan else (InvalidInput(_("There is no plan yet.")),)
 
 
-def _summary(description: ClusterDescription) -> Iterator[tuple[str, str]]:
+def _summary(description: ClusterDescription, *, is_office: bool) -> Iterator[tuple[str, str]]:
     services = description.services
     yield _("Cluster name"), description.name
-    for role in NodeRole:
-        yield (
-            role_title(role),
-            summarize_names(machine.name for machine in description.machines if machine.role is role),
-        )
+    if is_office and description.machines == description.storage_machines:
+        yield _("Machines"), summarize_names(machine.name for machine in description.machines)
+    else:
+        for role in NodeRole:
+            names = (machine.name for machine in description.machines if machine.role is role)
+            yield role_title(role), summarize_names(names)
     disk_count = sum(len(machine.disks) for machine in description.machines)
-    yield _("Disks for bricks") if description.uses_gluster else _("Disks for OSDs"), str(disk_count)
+    yield _("Disks"), str(disk_count)
     if volume := description.failover_volume:
         yield _("Failover volume"), ", ".join(filter(None, (volume.name, volume.size)))
     yield _("Storage network"), description.storage.network
@@ -70,6 +72,7 @@ def _summary(description: ClusterDescription) -> Iterator[tuple[str, str]]:
     yield _("TLS for GlusterFS"), _("On") if description.storage.tls else ""
     yield _("Virtual IP"), services.virtual_ip
     yield _("Clustered SMB"), ", ".join(description.smb_addresses)
+    yield _("Server name"), services.server_name
     yield _("First share"), services.share
     optional = {
         _("Docker Swarm"): services.swarm,

@@ -1,4 +1,4 @@
-"""The fifth step: the optional services."""
+"""The server's name and address, and the optional services."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -7,30 +7,30 @@ from PySide6.QtWidgets import QCheckBox, QLayout, QLineEdit
 
 from nasclustergui.cluster.setup.description import ClusterDescription, ServicesDescription
 from nasclustergui.cluster.setup.description_validation import REPLICA_COUNT, service_errors
+from nasclustergui.cluster.setup.server_name import SERVER_NAME_FIELD, suggest_server_name
+from nasclustergui.cluster.setup.storage_kinds import DEFAULT_VOLUME
 from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.setup.model import DEFAULT_NAME
 from nasclustergui.subsystems.share.setup.validation import split_addresses
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, as_widget, col, row, stretched
 from nasclustergui.window.setup_wizard.failover_form import FailoverVolumeForm
 from nasclustergui.window.setup_wizard.step import WizardStep, explained_option, mark_invalid_fields
-from nasclustergui.window.setup_wizard.storage_choice import DEFAULT_VOLUME
 
 DEFAULT_SHARE = "files"
 
 
 class ServicesStep(WizardStep):
-    """The optional services.
+    """The optional services. Those of an office are selected once per kind of storage.
 
     Attributes:
         suggests_volume: Whether the first volume is selected once there are enough disks for it.
-        is_office: Whether the purpose is an office file server, whose services are selected once per kind of storage.
     """
 
     def __init__(self) -> None:
         super().__init__(_("Services"))
         self.suggests_volume = True
-        self.is_office = False
         self._applied_purpose: tuple[bool, bool] | None = None
         self._prefix_length = ""
         self._uses_gluster = True
@@ -40,6 +40,7 @@ class ServicesStep(WizardStep):
         self.notifications_check = QCheckBox(_("Notifications with a standby node"))
         self.disks_check = QCheckBox(_("Disk monitoring"))
         self.share = QLineEdit()
+        self.server_name = QLineEdit(placeholderText=DEFAULT_NAME)
         self.virtual_ip_check = QCheckBox(_("Virtual IP with load balancers"))
         self.swarm_check = QCheckBox(_("Docker Swarm"))
         self.prometheus_check = QCheckBox(_("Prometheus"))
@@ -56,6 +57,7 @@ class ServicesStep(WizardStep):
         clients = Field(_("Client networks"), self.client_networks, hint)
         volume = Field(_("Volume name"), self.volume)
         smb = Field(_("Floating addresses"), self.smb_addresses)
+        self._server_name_field = Field(_("Server name"), self.server_name)
         share = Field(_("Share name"), self.share)
         virtual_ip = Field(
             _("Address"), self.virtual_ip, _("An alert stays open until your web UI answers on port 8080 of a node.")
@@ -67,6 +69,7 @@ class ServicesStep(WizardStep):
             "storage.client_networks": clients,
             "services.volume": volume,
             "services.smb_addresses": smb,
+            SERVER_NAME_FIELD: self._server_name_field,
             "services.share": share,
             "services.virtual_ip": virtual_ip,
             "time_servers": time_servers,
@@ -74,7 +77,13 @@ class ServicesStep(WizardStep):
         self.failover = FailoverVolumeForm()
         self.failover.edited.connect(self.edited)
         share_text = _("For all users, with a recycle bin. Where snapshots are possible, also with previous versions.")
-        self._share_option = as_widget(self._option(self.share_check, share_text, share))
+        self._smb_options = as_widget(
+            col(
+                row(stretched(self._server_name_field), FLEXIBLE_SPACE),
+                self._option(self.share_check, share_text, share),
+                gap=14,
+            )
+        )
         file_options = col(
             self._option(self.volume_check, _("Keeps 3 copies of every file, on different machines."), volume),
             self._option(self.smb_check, _("Serves Windows shares at addresses that move if a node fails."), smb),
@@ -102,16 +111,16 @@ class ServicesStep(WizardStep):
         self._gluster_options = (as_widget(file_options), as_widget(security_options))
         self._monitoring_options = as_widget(monitoring_options)
         for check, dependent in (
-            (self.smb_check, self._share_option),
+            (self.smb_check, self._smb_options),
             (self.prometheus_check, self._monitoring_options),
         ):
             dependent.hide()
             check.toggled.connect(dependent.setVisible)
         self.build_layout(
-            _introduction_text(uses_gluster=True),
+            _introduction_text(is_office=True, uses_gluster=True),
             self.failover,
             self._gluster_options[0],
-            self._share_option,
+            self._smb_options,
             self._option(self.prometheus_check, _("Keeps the history of the metrics and raises alerts.")),
             self._monitoring_options,
             self._gluster_options[1],
@@ -129,6 +138,7 @@ class ServicesStep(WizardStep):
             self.volume,
             self.client_networks,
             self.smb_addresses,
+            self.server_name,
             self.share,
             self.virtual_ip,
             self.time_servers,
@@ -158,14 +168,16 @@ class ServicesStep(WizardStep):
             self.share_check.setChecked(self.is_office)
             if self.smb_check.isChecked():
                 self.volume_check.setChecked(True)
+            if self.is_office and not self.server_name.text():
+                self.server_name.setText(suggest_server_name(description))
         self.keep_selection(description)
 
     def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
         services = description.services
-        self.introduction.set_text(_introduction_text(uses_gluster=description.uses_gluster))
+        self.introduction.set_text(_introduction_text(is_office=self.is_office, uses_gluster=description.uses_gluster))
         for options in self._gluster_options:
             options.setVisible(description.uses_gluster)
-        self.failover.show_description(description, inspection)
+        self.failover.show_description(description, inspection, is_office=self.is_office)
         self.volume_check.setChecked(bool(services.volume))
         has_disks = sum(bool(machine.disks) for machine in description.machines) >= REPLICA_COUNT
         if self.suggests_volume and has_disks and description.uses_gluster:
@@ -183,12 +195,13 @@ class ServicesStep(WizardStep):
         self.prometheus_check.setChecked(services.prometheus)
         self.notifications_check.setChecked(services.notifications)
         self.disks_check.setChecked(services.disk_monitoring)
+        self.server_name.setText(services.server_name)
         self.share_check.setChecked(bool(services.share))
         self.share.setText(services.share or DEFAULT_SHARE)
         self.logs_check.setChecked(services.logs)
         self._apply_purpose(description)
         self._uses_gluster = description.uses_gluster
-        self._share_option.setVisible(self._has_smb)
+        self._smb_options.setVisible(self._has_smb)
         first_input = self.smb_addresses if self.smb_check.isChecked() else self.volume_check
         self.setFocusProxy(first_input if description.uses_gluster else self.failover.address)
         self.time_servers.setText(", ".join(description.time_servers))
@@ -220,6 +233,7 @@ class ServicesStep(WizardStep):
             smb_addresses=split_addresses(self.smb_addresses.text()) if self.smb_check.isChecked() else (),
             share=self.share.text().strip() if self._has_share else "",
             log_changes=self._has_share,
+            server_name=self.server_name.text().strip() if self._has_smb else "",
             notifications=self.prometheus_check.isChecked() and self.notifications_check.isChecked(),
             disk_monitoring=self.prometheus_check.isChecked() and self.disks_check.isChecked(),
         )
@@ -243,11 +257,15 @@ class ServicesStep(WizardStep):
             errors.append(InvalidInput(_("Enter the floating addresses.")))
         if self._has_share and not description.services.share:
             errors.append(InvalidInput(_("Enter a name for the share.")))
+        address = "\\\\" + (description.services.server_name or DEFAULT_NAME)
+        self._server_name_field.set_hint(_("The name that people see, as in {address}").format(address=address))
         mark_invalid_fields(self._fields | self.failover.fields, errors)
         return errors
 
 
-def _introduction_text(*, uses_gluster: bool) -> str:
+def _introduction_text(*, is_office: bool, uses_gluster: bool) -> str:
+    if is_office:
+        return _("Enter where people will reach the files. The services that an office needs are already selected.")
     if uses_gluster:
         return _(
             "GlusterFS, etcd and time synchronization are always set up. The services below can also be added later."

@@ -14,13 +14,18 @@ from nasclustergui.ui.widgets.parts import Field, Label, col
 
 
 class WizardStep(QWidget):
-    """One page of the wizard. `edited` is emitted when its values or its errors may have changed."""
+    """One page of the wizard. `edited` is emitted when its values or its errors may have changed.
+
+    Attributes:
+        is_office: Whether the purpose is an office file server. The wizard sets it before the page is entered.
+    """
 
     edited = Signal()
 
     def __init__(self, title: str) -> None:
         super().__init__()
         self.title = title
+        self.is_office = False
 
     def build_layout(self, introduction: str, *items: LayoutItem) -> None:
         self.introduction = Label(introduction, "body", "text_secondary", wrap=True)

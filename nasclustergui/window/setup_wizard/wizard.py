@@ -12,6 +12,7 @@ from nasclustergui.cluster.setup.checks.model import CheckReport
 from nasclustergui.cluster.setup.description import ClusterDescription, ServicesDescription, StorageDescription
 from nasclustergui.cluster.setup.description_validation import description_errors
 from nasclustergui.cluster.setup.login import SetupCredentials
+from nasclustergui.cluster.setup.server_name import suggest_server_name
 from nasclustergui.cluster.setup.used_disks import plan_wipe_for_setup
 from nasclustergui.cluster.setup.workflow import SetupInspection, SetupProposal, SetupWorkflow
 from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown
@@ -41,6 +42,7 @@ from nasclustergui.window.setup_wizard.progress_step import ProgressStep
 from nasclustergui.window.setup_wizard.roles_step import RolesStep
 from nasclustergui.window.setup_wizard.services_step import ServicesStep
 from nasclustergui.window.setup_wizard.step import WizardStep
+from nasclustergui.window.setup_wizard.storage_step import StorageStep
 from nasclustergui.window.ssh_hosts_dialog import SshHostsDialog
 
 PROGRESS_INTERVAL_MS = 200
@@ -64,6 +66,7 @@ class SetupWizard(DialogFrame):
         self.inspection = SetupInspection()
         self.job: Job | None = None
         self._is_resuming = False
+        self._has_loaded_choices = False
         self._prompter = CredentialPrompter(self)
         self._prompts = self._prompter.for_cluster(self.description.ssh_only_profile)
         self._credentials = SetupCredentials(StoreOrPromptCredentials(secrets, self._prompts))
@@ -82,6 +85,7 @@ class SetupWizard(DialogFrame):
         self.checks_step = ChecksStep()
         self.roles_step = RolesStep()
         self.disks_step = DisksStep()
+        self.storage_step = StorageStep()
         self.services_step = ServicesStep()
         self.plan_step = PlanStep()
         self.progress_step = ProgressStep()
@@ -91,6 +95,7 @@ class SetupWizard(DialogFrame):
             self.checks_step,
             self.roles_step,
             self.disks_step,
+            self.storage_step,
             self.services_step,
             self.plan_step,
             self.progress_step,
@@ -100,6 +105,7 @@ class SetupWizard(DialogFrame):
         for step in self.steps:
             self._stack.addWidget(FormScrollArea(step))
             step.edited.connect(self._update_footer)
+        self.machines_step.purpose.office.toggled.connect(self._update_footer)
         self.machines_step.nodes_form.hosts_button.clicked.connect(self._choose_ssh_hosts)
         self.checks_step.findings.check_again_button.clicked.connect(self._check)
         self.plan_step.findings.check_again_button.clicked.connect(self._check)
@@ -122,17 +128,36 @@ class SetupWizard(DialogFrame):
 
     # ---- Navigation
 
+    @property
+    def _is_office(self) -> bool:
+        return self.machines_step.purpose.office.isChecked()
+
+    @property
+    def _route(self) -> list[WizardStep]:
+        """The steps that the user passes. An office keeps the default roles, unless it asks for their page."""
+        skips_roles = self._is_office and not self.checks_step.roles_check.isChecked()
+        return [step for step in self.steps if step is self.step or not (skips_roles and step is self.roles_step)]
+
+    def _neighbour(self, offset: int) -> WizardStep:
+        route = self._route
+        return route[route.index(self.step) + offset]
+
+    def _show_position(self) -> None:
+        route = self._route
+        self._indicator.set_skipped([index for index, step in enumerate(self.steps) if step not in route])
+        position = _("Step {number} of {count}: {title}")
+        number = route.index(self.step) + 1
+        self.subtitle_label.set_text(position.format(number=number, count=len(route), title=self.step.title))
+
     def show_step(self, step: WizardStep) -> None:
         self._cancel_job()
         self.step = step
-        self.services_step.is_office = self.machines_step.purpose.office.isChecked()
+        step.is_office = self._is_office
         with QSignalBlocker(step):
             step.on_enter(self.description, self.inspection)
         index = self.steps.index(step)
         self._stack.setCurrentIndex(index)
         self._indicator.set_current(index)
-        position = _("Step {number} of {count}: {title}")
-        self.subtitle_label.set_text(position.format(number=index + 1, count=len(self.steps), title=step.title))
         step.setFocus()
         if step in (self.checks_step, self.plan_step):
             self._check()
@@ -140,13 +165,17 @@ class SetupWizard(DialogFrame):
 
     def _save_step_to_draft(self) -> None:
         self.description = self.step.apply_to(self.description)
-        self.files.save_draft(self.description)
+        draft = self.description
+        if self._is_office and not self._has_loaded_choices and draft.services == ServicesDescription():
+            # By the name alone, `_is_undecided_draft` tells it from a description that asks for GlusterFS.
+            draft = replace(draft, services=ServicesDescription(server_name=suggest_server_name(draft)))
+        self.files.save_draft(draft)
 
     def _go_back(self) -> None:
         self._is_resuming = False
         self._save_step_to_draft()
         is_interrupted = self.step is self.progress_step
-        self.show_step(self.services_step if is_interrupted else self.steps[self.steps.index(self.step) - 1])
+        self.show_step(self.services_step if is_interrupted else self._neighbour(-1))
 
     def _go_forward(self) -> None:
         if self.step is self.plan_step:
@@ -158,13 +187,14 @@ class SetupWizard(DialogFrame):
             self.open_requested.emit(self.workflow.profile_file)
         else:
             self._save_step_to_draft()
-            self.show_step(self.steps[self.steps.index(self.step) + 1])
+            self.show_step(self._neighbour(1))
 
     @property
     def _is_installing(self) -> bool:
         return self.step is self.progress_step and self.job is not None
 
     def _update_footer(self) -> None:
+        self._show_position()
         description = self.step.apply_to(self.description)
         problem = next(map(str, self.step.validate(description)), "")
         titles: dict[WizardStep, str] = {
@@ -201,17 +231,20 @@ class SetupWizard(DialogFrame):
     def _on_loaded(self, description: ClusterDescription) -> None:
         self.description = description
         self._is_resuming = self.files.draft_path is not None
-        self.services_step.suggests_volume = not any(machine.disks for machine in description.machines)
-        self._show_purpose_of(description)
+        if self._is_resuming and _is_undecided_draft(description):
+            self.description = replace(description, services=ServicesDescription())
+        else:
+            self._keep_choices_of(description)
         self.show_step(self.checks_step if self._is_resuming else self.machines_step)
 
-    def _show_purpose_of(self, description: ClusterDescription) -> None:
-        """A loaded description keeps its services. Only a draft without disks gets the default purpose."""
-        if self._is_resuming and self.services_step.suggests_volume and description.services == ServicesDescription():
-            return
+    def _keep_choices_of(self, description: ClusterDescription) -> None:
+        """A loaded description keeps its kind of storage and its services."""
         is_office = description.services.notifications and bool(description.smb_addresses)
         purpose = self.machines_step.purpose
         (purpose.office if is_office else purpose.other).setChecked(True)
+        self._has_loaded_choices = True
+        self.storage_step.is_decided = True
+        self.services_step.suggests_volume = not any(machine.disks for machine in description.machines)
         self.services_step.is_office = is_office
         self.services_step.keep_selection(description)
 
@@ -367,3 +400,9 @@ class SetupWizard(DialogFrame):
         self._prompter.close()
         self.workflow.close()
         super().done(result)
+
+
+def _is_undecided_draft(description: ClusterDescription) -> bool:
+    """Return whether it is the draft of an office that has not yet chosen its storage and its services."""
+    name = description.services.server_name
+    return bool(name) and description.uses_gluster and description.services == ServicesDescription(server_name=name)

@@ -18,7 +18,7 @@ from nasclustergui.cluster.setup.description import (
     StorageDescription,
 )
 from nasclustergui.cluster.setup.description_file import read_description, write_description
-from nasclustergui.cluster.setup.drafts import list_drafts
+from nasclustergui.cluster.setup.drafts import draft_path, list_drafts
 from nasclustergui.cluster.setup.lock import acquire_setup_lock
 from nasclustergui.cluster.setup.workflow import SetupInspection, SetupProposal, SetupWorkflow
 from nasclustergui.core.command import Command
@@ -27,6 +27,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.outcome import StepOutcome, StepState
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.local.secret_store import SecretStore
+from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.ui.dialogs.frame import ConfirmationDialog
 from nasclustergui.ui.jobs.runner import JobRunner, is_finished
 from nasclustergui.ui.plans.dialog import PlanDialog
@@ -38,7 +39,7 @@ from nasclustergui.window.welcome import WelcomePage
 from tests.lab.app import save_when_settled
 from tests.support.disk_surveys import disk_output, survey_of
 from tests.support.setup_facts import OFFICE, fresh_facts, with_thin_support
-from tests.support.setup_surveys import DESCRIPTION, inspection_of, report_with, survey
+from tests.support.setup_surveys import DESCRIPTION, DISKS, inspection_of, report_with, survey
 
 pytestmark = pytest.mark.extended
 
@@ -266,28 +267,34 @@ def test_client_networks_are_checked_and_the_last_page_shows_the_address(
     assert wizard.done_step.smb_line.text() == r"\\192.0.2.201"
 
 
-def go_to_services(qtbot: QtBot, wizard: SetupWizard) -> None:
+def go_to_storage(qtbot: QtBot, wizard: SetupWizard) -> None:
     go_to(qtbot, wizard, wizard.disks_step)
     wizard.disks_step.select_all_button.click()
+    go_to(qtbot, wizard, wizard.storage_step)
+
+
+def go_to_services(qtbot: QtBot, wizard: SetupWizard) -> None:
+    go_to_storage(qtbot, wizard)
     go_to(qtbot, wizard, wizard.services_step)
 
 
-def test_office_is_the_default_and_needs_only_an_address(
+def test_office_gets_glusterfs_with_one_click(
     qtbot: QtBot, office_wizard: SetupWizard, workflow: Mock, output: Path
 ) -> None:
     wizard = office_wizard
-    save_when_settled(wizard, output / "setup-purpose.png")
-    go_to_services(qtbot, wizard)
+    go_to_storage(qtbot, wizard)
+    wizard.storage_step.gluster.radio.click()
+    save_when_settled(wizard, output / "setup-storage-gluster.png")
+    go_to(qtbot, wizard, wizard.services_step)
     assert wizard.status.text() == "Enter the floating addresses."
     wizard.back_button.click()
     go_to(qtbot, wizard, wizard.services_step)
     wizard.services_step.smb_addresses.setText("192.0.2.201")
-    save_when_settled(wizard, output / "setup-office-services.png")
+    save_when_settled(wizard, output / "setup-gluster-services.png")
     run_plan(qtbot, wizard)
     qtbot.waitUntil(lambda: wizard.step is wizard.done_step and not list_drafts())
-    save_when_settled(wizard, output / "setup-office-done.png")
     assert workflow.propose.call_args.args[0].services == replace(
-        OFFICE, smb_addresses=("192.0.2.201",), log_changes=True
+        OFFICE, smb_addresses=("192.0.2.201",), log_changes=True, server_name="web"
     )
     assert wizard.done_step.smb_line.text() == r"\\192.0.2.201\files"
 
@@ -302,17 +309,99 @@ def test_another_purpose_clears_the_services_of_the_office(qtbot: QtBot, office_
     assert wizard.description.services == ServicesDescription("data")
 
 
-def test_office_on_a_failover_volume_gets_a_first_share(qtbot: QtBot, office_wizard: SetupWizard) -> None:
+def test_office_gets_a_failover_volume_and_needs_only_an_address(
+    qtbot: QtBot, office_wizard: SetupWizard, workflow: Mock, output: Path
+) -> None:
     wizard = office_wizard
-    go_to(qtbot, wizard, wizard.roles_step)
-    wizard.roles_step.storage.failover.click()
-    go_to_services(qtbot, wizard)
+    save_when_settled(wizard, output / "setup-purpose.png")
+    go_to(qtbot, wizard, wizard.checks_step)
+    save_when_settled(wizard, output / "setup-office-checks.png")
+    wizard.next_button.click()
+    assert wizard.subtitle_label.text() == "Step 3 of 8: Disks"
+    go_to_storage(qtbot, wizard)
+    storage = wizard.storage_step
+    save_when_settled(wizard, output / "setup-storage.png")
+    assert storage.reason.title() == "A failover volume is recommended"
+    assert storage.failover.facts.values_by_name()["Usable space"].split()[:3] == ["3.4", "TiB", "of"]
+    assert storage.gluster.facts.values_by_name()["Usable space"].split()[:3] == ["4.0", "TiB", "of"]
+    go_to(qtbot, wizard, wizard.services_step)
     wizard.services_step.failover.address.setText("192.0.2.210")
-    assert wizard.services_step.share.isVisible()
-    go_to(qtbot, wizard, wizard.plan_step)
-    assert wizard.description.services == ServicesDescription(
-        prometheus=True, notifications=True, disk_monitoring=True, share="files", log_changes=True
+    save_when_settled(wizard, output / "setup-office-services.png")
+    run_plan(qtbot, wizard)
+    qtbot.waitUntil(lambda: wizard.step is wizard.done_step and not list_drafts())
+    save_when_settled(wizard, output / "setup-office-done.png")
+    assert workflow.propose.call_args.args[0] == replace(
+        with_disks("4711"),
+        failover_volume=FailoverVolumeDescription("data", "192.0.2.210"),
+        services=replace(OFFICE, volume="", smb_addresses=(), log_changes=True, server_name="web"),
     )
+    assert wizard.done_step.smb_line.text() == r"\\192.0.2.210\files"
+    assert wizard.done_step.server_name_line.text() == r"\\web\files"
+
+
+def test_office_sees_the_roles_on_request(qtbot: QtBot, office_wizard: SetupWizard) -> None:
+    go_to(qtbot, office_wizard, office_wizard.checks_step)
+    office_wizard.checks_step.roles_check.click()
+    office_wizard.next_button.click()
+    assert office_wizard.subtitle_label.text() == "Step 3 of 9: Roles"
+
+
+def test_server_name_must_differ_from_the_machines(qtbot: QtBot, office_wizard: SetupWizard) -> None:
+    go_to_services(qtbot, office_wizard)
+    office_wizard.services_step.failover.address.setText("192.0.2.210")
+    office_wizard.services_step.server_name.setText("Node2")
+    assert office_wizard.status.text() == "“Node2” is the name of a machine."
+    assert not office_wizard.next_button.isEnabled()
+
+
+def test_recommendation_follows_the_selected_disks(
+    qtbot: QtBot, office_wizard: SetupWizard, workflow: Mock, output: Path
+) -> None:
+    wizard = office_wizard
+    inspection = workflow.inspect.return_value
+    stick = replace(DISKS[1], path="/dev/sdc", size=2 << 30, serial="stick")
+    disks = {**inspection.disks, "node2": DiskSurvey("node2", (*DISKS, stick))}
+    workflow.inspect.return_value = replace(inspection, disks=disks)
+    go_to_storage(qtbot, wizard)
+    storage = wizard.storage_step
+    save_when_settled(wizard, output / "setup-storage-refused.png")
+    assert storage.gluster.radio.isChecked()
+    assert not storage.failover.radio.isEnabled()
+    assert "node2: /dev/sdc has 2.0\N{NO-BREAK SPACE}GiB" in storage.reason.accessibleName()
+    wizard.back_button.click()
+    next(choice for choice in wizard.disks_step.choices if choice.name == "stick").check.click()
+    wizard.next_button.click()
+    assert storage.failover.radio.isChecked()
+
+
+@pytest.mark.parametrize("is_office", [True, False])
+def test_draft_from_before_the_services_keeps_its_purpose(
+    qtbot: QtBot, office_wizard: SetupWizard, jobs: JobRunner, workflow: Mock, is_office: bool
+) -> None:
+    if not is_office:
+        office_wizard.machines_step.purpose.other.click()
+    go_to_storage(qtbot, office_wizard)
+    office_wizard.close_button.click()
+    resumed = SetupWizard(jobs, SecretStore())
+    resumed.workflow = workflow
+    qtbot.addWidget(resumed)
+    with qtbot.waitSignal(resumed.files.loaded):
+        resumed.files.load_draft(draft_path("web"))
+    qtbot.waitUntil(lambda: resumed.job is None)
+    go_to(qtbot, resumed, resumed.services_step)
+    assert resumed.description.uses_gluster is not is_office
+    assert resumed.services_step.share_check.isChecked() is is_office
+
+
+@pytest.mark.parametrize("services", [OFFICE, ServicesDescription(server_name="web")])
+def test_loaded_description_without_a_failover_volume_gets_none(
+    qtbot: QtBot, office_wizard: SetupWizard, services: ServicesDescription
+) -> None:
+    office_wizard.files.loaded.emit(replace(with_disks("/dev/sdb"), services=services))
+    office_wizard.machines_step.purpose.office.click()
+    go_to(qtbot, office_wizard, office_wizard.services_step)
+    assert office_wizard.description.uses_gluster
+    assert office_wizard.services_step.server_name.text() == services.server_name
 
 
 def test_loaded_description_gets_no_services_of_the_office(qtbot: QtBot, office_wizard: SetupWizard) -> None:
@@ -325,8 +414,8 @@ def test_loaded_description_gets_no_services_of_the_office(qtbot: QtBot, office_
 @pytest.mark.parametrize("is_supported", [True, False])
 def test_thin_lvm_is_the_default_where_it_is_supported(wizard: SetupWizard, is_supported: bool) -> None:
     facts = with_thin_support(fresh_facts()) if is_supported else fresh_facts()
-    step = wizard.disks_step
-    step.on_enter(
+    step = wizard.storage_step.gluster_form
+    step.show_description(
         facts.description, SetupInspection(disks={machine.name: machine.disk_survey for machine in facts.machines})
     )
     assert step.thin_check.isChecked() is is_supported
@@ -360,14 +449,10 @@ def test_used_disk_can_be_selected_after_a_confirmed_wipe(
 def test_failover_volume_takes_the_place_of_glusterfs(
     qtbot: QtBot, wizard: SetupWizard, workflow: Mock, output: Path
 ) -> None:
-    go_to(qtbot, wizard, wizard.roles_step)
-    assert wizard.roles_step.storage.gluster.isChecked()
-    wizard.roles_step.storage.failover.click()
-    assert not wizard.roles_step.network.isVisible()
-    go_to(qtbot, wizard, wizard.disks_step)
-    assert wizard.status.text() == "A failover volume needs a disk in each of 3 machines."
-    assert not wizard.disks_step.thin_check.isVisible()
-    wizard.disks_step.select_all_button.click()
+    go_to_storage(qtbot, wizard)
+    assert wizard.storage_step.gluster.radio.isChecked()
+    wizard.storage_step.failover.radio.click()
+    assert not wizard.storage_step.gluster_form.isVisible()
     go_to(qtbot, wizard, wizard.services_step)
     assert not wizard.services_step.tls_check.isVisible()
     assert wizard.status.text() == "The volume needs a floating address of its own."
@@ -385,17 +470,26 @@ def test_failover_volume_takes_the_place_of_glusterfs(
     assert not wizard.done_step.mount_line.isVisible()
 
 
-def test_kernel_without_rbd_leaves_only_glusterfs(qtbot: QtBot, wizard: SetupWizard, workflow: Mock) -> None:
+def test_kernel_without_rbd_leaves_only_glusterfs(qtbot: QtBot, office_wizard: SetupWizard, workflow: Mock) -> None:
     workflow.inspect.return_value = inspection_of(report_with(survey(2, missing_drivers=("rbd",))))
-    go_to(qtbot, wizard, wizard.roles_step)
-    wizard.roles_step.storage.failover.click()
+    go_to_storage(qtbot, office_wizard)
+    assert "node2: The kernel lacks the module rbd" in office_wizard.storage_step.reason.accessibleName()
+    go_to(qtbot, office_wizard, office_wizard.services_step)
+    assert office_wizard.description.uses_gluster
+
+
+def test_described_failover_volume_is_refused_rather_than_replaced(
+    qtbot: QtBot, wizard: SetupWizard, workflow: Mock
+) -> None:
+    workflow.inspect.return_value = inspection_of(report_with(survey(2, missing_drivers=("rbd",))))
+    volume = FailoverVolumeDescription("fast", "192.0.2.210")
+    wizard.files.loaded.emit(replace(with_disks("/dev/sdb"), failover_volume=volume))
+    go_to(qtbot, wizard, wizard.storage_step)
     assert wizard.status.text().startswith("node2: The kernel lacks the module rbd")
-    wizard.back_button.click()
-    qtbot.waitUntil(lambda: wizard.job is None)
-    go_to(qtbot, wizard, wizard.roles_step)
-    wizard.roles_step.storage.gluster.click()
+    assert not wizard.next_button.isEnabled()
+    wizard.storage_step.gluster.radio.click()
     go_to(qtbot, wizard, wizard.plan_step)
-    assert workflow.propose.call_args.args[0] == replace(DESCRIPTION, storage=ONLY_NODES)
+    assert workflow.propose.call_args.args[0] == replace(with_disks("/dev/sdb"), storage=ONLY_NODES)
 
 
 def test_osd_of_a_loaded_description_stays_and_cannot_be_wiped(

@@ -44,6 +44,7 @@ def failover_steps(facts: SetupFacts) -> LifecycleSteps:
     smb = _expected_nodes(facts, facts.smb)
     spec = SmbClusterSpec(nodes=tuple(machine.name for machine in facts.machines_needing(SetupPart.FAILOVER_VOLUME)))
     if not smb.ctdb_members:
+        spec = replace(spec, name=facts.description.services.server_name.upper())
         return LifecycleSteps() if facts.has_failover_volume else _creation_steps(facts, volume, smb, spec)
     # CTDB is completed last, so an interrupted setup with a member has created the volume.
     if not (facts.has_failover_volume or (smb.share_state and volume.name in smb.share_state.failover_volumes)):

@@ -23,5 +23,7 @@ def smb_steps(facts: SetupFacts) -> LifecycleSteps:
             nodes[machine.name] = replace(nodes[machine.name], private_address=machine.address, volumes=volumes)
     spec = SmbClusterSpec(nodes=tuple(machine.name for machine in pending))
     if not facts.smb.ctdb_members:
-        spec = replace(spec, volume=services.volume, addresses=services.smb_addresses)
+        spec = replace(
+            spec, volume=services.volume, addresses=services.smb_addresses, name=services.server_name.upper()
+        )
     return smb_setup_steps(replace(facts.smb, nodes=nodes), spec)
