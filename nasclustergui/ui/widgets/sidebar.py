@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from nasclustergui.core.profile import Environment
 
 NARROW_BELOW_WIDTH = 1180  # Window width in pixels
-MIN_ROW_HEIGHT = 18
+MIN_ROW_HEIGHT = 17
 SEARCH_SHORTCUT = "Ctrl+K"
 _FOOTER_MARGINS = {False: (18, 3, 8, 5), True: (5, 3, 1, 5)}  # Keyed by whether the sidebar is narrow
 Index = QModelIndex | QPersistentModelIndex

@@ -148,7 +148,7 @@ def test_a_page_is_listed_at_the_end_of_its_group(qtbot: QtBot) -> None:
         window = MainWindow()
         qtbot.addWidget(window)
         listed = " / ".join(rows(window))
-    assert "Storage / GlusterFS / Ceph / DRBD / Access / MinIO / Client access" in listed
+    assert "Storage services / GlusterFS / Ceph / DRBD / Access / MinIO / Client access" in listed
 
 
 class HostPage(Page):
