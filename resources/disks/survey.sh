@@ -31,4 +31,7 @@ for tool in mkfs.xfs chattr lvm thin_check; do
   ! command -v "$tool" >/dev/null || echo "@tool $tool"
 done
 if [ -d /sys/module/dm_thin_pool ] || modprobe -n dm-thin-pool 2>/dev/null; then echo @thin; fi
+awk '$1 == "MemTotal:" { print "@memory-kib", $2 }' /proc/meminfo
+echo "@osds $(grep -lxs ceph-osd /proc/[0-9]*/comm | wc -l)"
+! grep -Eqs '^[[:space:]]*osd[ _]memory[ _]target[[:space:]]*=' /etc/ceph/ceph.conf || echo @own-memory-target
 echo @end

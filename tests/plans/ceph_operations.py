@@ -12,6 +12,7 @@ from nasclustergui.subsystems.ceph.images import plans as images
 from nasclustergui.subsystems.ceph.model import Osd
 from nasclustergui.subsystems.ceph.osds import disk_plans
 from nasclustergui.subsystems.ceph.osds import plans as osds
+from nasclustergui.subsystems.ceph.osds.memory import plan_memory_targets
 from nasclustergui.subsystems.ceph.pools import plans as pools
 from nasclustergui.subsystems.ceph.pools.model import ErasureCoding, PoolChanges, PoolSpec
 from tests.recorded.ceph_states import GIB, degraded, healthy
@@ -46,6 +47,7 @@ def examples() -> Iterator[Plan]:
     yield osds.plan_mark_in(replace(state, osds=(Osd(0, is_in=False),)), "0", CLUSTER)
     yield osds.plan_reweight(state, "osd.0", 0.8, CLUSTER)
     yield disk_plans.plan_add_osds(state, (SURVEY,), {"node1": ["sdd"]}, CLUSTER)
+    yield plan_memory_targets([replace(SURVEY, memory=8 << 30, running_osds=2)], {"node1": 4 << 30}, CLUSTER)
     yield flags.plan_change_flags(state, {"noout": True}, CLUSTER)
     yield flags.plan_mute_check(degraded(), "OSD_DOWN", CLUSTER, seconds=3600)
     muted = replace(degraded().checks[0], muted=True)

@@ -9,6 +9,7 @@ from nasclustergui.subsystems.share.domain.volume_names import plan_register_vol
 from nasclustergui.subsystems.share.failover import move_plans, plans
 from nasclustergui.subsystems.share.failover.rescue.plans import plan_end_rescue, plan_rescue
 from nasclustergui.subsystems.share.failover.scrub import plans as scrub
+from nasclustergui.subsystems.share.holders.pool_settings import plan_pool_settings
 from nasclustergui.subsystems.share.model.domain import DomainLogin
 from nasclustergui.subsystems.share.model.failover import FailoverVolumeSpec
 from nasclustergui.subsystems.share.model.failover_reports import ScrubPhase
@@ -22,6 +23,7 @@ from tests.support.failover_states import (
     IN_DOMAIN,
     LOCAL_LOCKS,
     ONE_LEFT,
+    POOL,
     PROJECTS,
     REGISTERED,
     RESCUING,
@@ -46,6 +48,7 @@ def examples() -> Iterator[Plan]:
     yield move_plans.plan_move_failover_volume(GIVEN_UP, "fast", "node2", "office")
     yield move_plans.plan_move_failover_volume(GIVEN_UP, "fast", "node3", "office")
     yield move_plans.plan_grow_failover_volume(facts(), "fast", 2 * SIZE)
+    yield plan_pool_settings(POOL.with_disks(POOL.disks).with_volume("fast", 17 * SIZE), "node1", "office")
     yield move_plans.plan_change_volume_address(facts(), "fast", "10.20.0.211")
     yield scrub.plan_start_scrub(with_holder(scrub=SCRUBBED), "fast", "office")
     yield scrub.plan_stop_scrub(with_holder(scrub=replace(SCRUBBED, phase=ScrubPhase.SCRUBBING)), "fast", "office")

@@ -39,7 +39,7 @@ from nasclustergui.subsystems.gluster.model import MANAGED_OPTION
 from nasclustergui.subsystems.gluster.tls.read import read_tls_survey
 from nasclustergui.subsystems.logs.collect.read import read_log_collection
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
-from nasclustergui.subsystems.share.failover.read import read_pool_facts
+from nasclustergui.subsystems.share.holders.read import read_pool_facts
 from nasclustergui.subsystems.share.setup.read import read_smb_facts
 
 _READ_OPTIONS = """cd /var/lib/glusterd/vols || exit

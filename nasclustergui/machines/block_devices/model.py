@@ -156,6 +156,8 @@ class DiskSurvey:
         fstab: The source of each mount point in /etc/fstab.
         installed_tools: Which of the programs for preparing a disk are installed.
         supports_thin: Whether the kernel has device-mapper's thin provisioning.
+        memory: The node's memory in bytes, or 0 if it is unknown.
+        has_own_memory_target: Whether its ceph.conf sets `osd_memory_target`, which overrides the central setting.
     """
 
     node: str
@@ -164,6 +166,9 @@ class DiskSurvey:
     fstab: Mapping[str, str] = field(default_factory=dict)
     installed_tools: frozenset[str] = frozenset()
     supports_thin: bool = False
+    memory: int = 0
+    running_osds: int = 0
+    has_own_memory_target: bool = False
 
     @property
     def blank_devices(self) -> tuple[SurveyedDevice, ...]:

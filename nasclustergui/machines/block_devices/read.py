@@ -33,6 +33,8 @@ def parse_survey(result: Result, node: str) -> DiskSurvey:
     tags = require_tagged_lines(node, result)
     try:
         devices = [_parse_device(line, tags) for line in tags.get("device", ())]
+        memory = int(tags.get("memory-kib", ["0"])[0]) * 1024
+        running_osds = int(tags.get("osds", ["0"])[0])
     except ValueError as error:
         raise unexpected_output_error(node, result) from error
     fstab = {target.rstrip("/") or "/": source for target, source in _split_pairs(tags.get("fstab", ()))}
@@ -52,6 +54,9 @@ def parse_survey(result: Result, node: str) -> DiskSurvey:
         fstab=fstab,
         installed_tools=frozenset(tags.get("tool", ())),
         supports_thin="thin" in tags,
+        memory=memory,
+        running_osds=running_osds,
+        has_own_memory_target="own-memory-target" in tags,
     )
 
 

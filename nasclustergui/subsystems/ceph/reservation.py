@@ -4,7 +4,14 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.failover_volumes import FAILOVER_COPIES, FAILOVER_POOL, usable_bytes
+from nasclustergui.core.failover_volumes import (
+    FAILOVER_COPIES,
+    FAILOVER_POOL,
+    NEARFULL_RATIO,
+    HostDisk,
+    replicated_bytes_after_rebuild,
+    usable_bytes,
+)
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.ceph.model import CephState, Pool, RbdImage
@@ -70,10 +77,30 @@ def _spare_bytes(state: CephState) -> int | None:
     require_image_list(state, FAILOVER_POOL)
     if not any(image.pool == FAILOVER_POOL for image in state.images):
         return None
-    osd_ids = _osd_ids(state, volumes)
+    disks = list(volume_disks(state).values())
+    limit = int(replicated_bytes_after_rebuild(disks) * NEARFULL_RATIO)
+    if _claimed_bytes(state, volumes) > FAILOVER_COPIES * limit:  # Ceph then rebuilds no failed disk.
+        limit = usable_bytes(disks)
+    return FAILOVER_COPIES * limit - _claimed_raw_bytes(state)
+
+
+def volume_disks(state: CephState) -> dict[int, HostDisk]:
+    """Return the OSDs that hold the failover volumes, by ID."""
+    volumes = state.pool(FAILOVER_POOL)
+    osd_ids = _osd_ids(state, volumes) if volumes else set()
     osds = (osd for osd in state.osds if osd.is_in and osd.id in osd_ids)
-    disks = [(osd.host, osd.size or int(osd.crush_weight * _TIB)) for osd in osds]
-    return FAILOVER_COPIES * usable_bytes(disks) - sum(_claimed_bytes(state, pool) for pool in _competing_pools(state))
+    return {osd.id: (osd.host, osd.size or int(osd.crush_weight * _TIB)) for osd in osds}
+
+
+def claimed_bytes(state: CephState) -> int | None:
+    """Return what those OSDs hold once the volumes are full, without the copies, or None if that is unknown."""
+    if not state.images_loaded or FAILOVER_POOL in state.image_errors:
+        return None
+    return _claimed_raw_bytes(state) // FAILOVER_COPIES
+
+
+def _claimed_raw_bytes(state: CephState) -> int:
+    return sum(_claimed_bytes(state, pool) for pool in _competing_pools(state))
 
 
 def _competing_pools(state: CephState) -> Iterator[Pool]:

@@ -17,6 +17,8 @@ from nasclustergui.subsystems.share.config.workloads import STRICT_RENAME
 from nasclustergui.subsystems.share.file_import.health import unrepaired_imports
 from nasclustergui.subsystems.share.file_import.repair import plan_repair_import
 from nasclustergui.subsystems.share.guards import require_admin_node
+from nasclustergui.subsystems.share.holders.pool_settings import plan_pool_settings
+from nasclustergui.subsystems.share.holders.read import read_pool_facts
 from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.directory import EVERYONE, plan_set_export_owner
@@ -57,6 +59,9 @@ def read_corrections(
     if state.stock_homes_nodes:
         yield partial(plan_remove_stock_homes, state)
     yield from _read_export_corrections(state, cluster, job)
+    if state.failover_volumes:
+        node = require_admin_node(state).name
+        yield partial(plan_pool_settings, read_pool_facts(cluster.nodes[node], job), node)
     remounted = {mount.volume for node in state.clustered_nodes for mount in caching_mounts(state, node)}
     for volume in volume_repair_actions(state):
         if volume not in remounted and cache_corrections(state, volume):

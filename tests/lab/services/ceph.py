@@ -57,6 +57,7 @@ bluestore_cache_size = 134217728
 bluestore_cache_trim_interval = 1
 bluestore_fsck_on_mkfs = false
 """
+GUEST_MEMORY = "osd_memory_target = 939524096\n"  # Otherwise the application refuses OSDs on so small a machine.
 # The lab's keys have the old type, so with Ceph 20 it resembles an upgraded cluster.
 UPGRADED_CIPHERS = ("--auth-allowed-ciphers=aes,aes256k", "--auth-service-cipher=aes", "--auth-preferred-cipher=aes")
 # As the application's setup does on Debian 13
@@ -95,7 +96,8 @@ def _monitor_addresses(spec: Spec) -> dict[str, str]:
 def configuration(spec: Spec) -> str:
     """Return the lab's ceph.conf."""
     modules = {path.parent.name for path in (spec.system_root / "usr/share/ceph/mgr").glob("*/module.py")}
-    return CONFIGURATION.format(
+    template = CONFIGURATION + (GUEST_MEMORY if spec.guest_holders else "")
+    return template.format(
         fsid=FSID,
         replicas=min(3, spec.ceph),
         monitors=",".join(_monitor_addresses(spec).values()),

@@ -5,9 +5,8 @@ from collections.abc import Iterator
 from nasclustergui.cluster.setup.checks.model import CheckResult, MachineSurvey
 from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.units import format_size
-from nasclustergui.subsystems.share.holders.consequences import recommended_memory
+from nasclustergui.core.i18n import _
+from nasclustergui.core.osd_memory import lacks_memory, memory_advice, memory_shortage_text
 from nasclustergui.subsystems.share.holders.facts import HolderFacts
 
 
@@ -26,13 +25,12 @@ def check_holder(description: ClusterDescription, machine: MachineSurvey) -> Ite
 
 
 def check_osd_memory(description: ClusterDescription, machine: MachineSurvey) -> Iterator[CheckResult]:
+    """Refuse further disks that the machine's memory cannot serve."""
     count = len(description.machine(machine.name).disks)
-    if description.runs_ceph_on(machine.name) and count and machine.memory_bytes < recommended_memory(count):
-        text = ngettext(
-            "{memory} of memory is too little for {n} OSD", "{memory} of memory is too little for {n} OSDs", count
-        )
-        remedy = _("Give the machine 4 GB plus 4 GB for each disk. Under pressure, the volume can hang.")
-        yield CheckResult(Severity.WARN, text.format(memory=format_size(machine.memory_bytes), n=count), remedy)
+    gets_osds = description.runs_ceph_on(machine.name) and count > len(machine.osds_by_disk)
+    if gets_osds and lacks_memory(machine.memory_bytes, count):
+        text = memory_shortage_text(machine.name, machine.memory_bytes, count)
+        yield CheckResult(Severity.CRITICAL, text.removesuffix("."), memory_advice())
 
 
 def check_foreign_ceph(description: ClusterDescription, machine: MachineSurvey) -> Iterator[CheckResult]:

@@ -77,7 +77,7 @@ def _creation_steps(
         for machine in facts.machines_needing_ceph
         for device in new_osd_devices(facts, machine)
     )
-    pool = replace(facts.ceph_pool, disks=(*facts.ceph_pool.disks, *new_osds))
+    pool = facts.ceph_pool.with_disks(new_osds)
     default_size = pool.image_sizes.get(volume.name) or max(pool.room_for(volume.name), MIN_SIZE)
     spec = FailoverVolumeSpec(
         volume.name,

@@ -9,6 +9,7 @@ from nasclustergui.core.check_args import to_args
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
+from nasclustergui.core.failover_volumes import HostDisk
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds, verified_by_task_waiter
@@ -23,12 +24,14 @@ from nasclustergui.machines.units import UnitVerb, unit_command
 from nasclustergui.subsystems.ceph.commands import STEP_TIMEOUT
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState, Osd
 from nasclustergui.subsystems.ceph.osds.checks import OsdAbsent, OsdOnNode, OsdSafeToDestroy, OsdUpOnDisk
+from nasclustergui.subsystems.ceph.osds.memory import memory_steps, require_memory
 from nasclustergui.subsystems.ceph.osds.plans import (
     OSD_START_TIMEOUT,
     data_movement_notice,
     mark_out_step,
     osd_map_condition,
 )
+from nasclustergui.subsystems.ceph.osds.rebuild_limit import rebuild_limit_steps
 from nasclustergui.subsystems.ceph.osds.safety import (
     check_not_orchestrated,
     reason_against_emptying,
@@ -57,11 +60,18 @@ def plan_add_osds(
     if not any(disks.values()):
         raise InvalidInput(_("Select at least one disk."))
     steps: list[Step] = []
+    settings: list[Step] = []
+    added: list[HostDisk] = []
     consequences = []
     for survey in surveys:
         named = dict.fromkeys(survey.require_device(name) for name in disks.get(survey.node, ()))
         if devices := [device for device in named if not _has_osd(state, survey.node, device)]:
             steps += (_create_step(state, survey, device) for device in devices)
+            osds = [osd for osd in state.osds if osd.node == survey.node]
+            # The successor of a failed disk is never refused.
+            require_memory(survey, len(devices) if len(devices) > sum(not osd.is_up for osd in osds) else 0)
+            settings += memory_steps(survey, len(devices))
+            added += ((osds[0].host if osds else survey.node, device.size) for device in devices)
             title = _("Blank disks on {node} are formatted").format(node=survey.node)
             consequences.append(Consequence(Severity.WARN, title, "; ".join(map(describe_device, devices))))
     if not steps:
@@ -72,7 +82,7 @@ def plan_add_osds(
     return Plan(
         title=title,
         cluster=cluster,
-        steps=in_parallel(title, steps),
+        steps=(*rebuild_limit_steps(state, added=added), *in_parallel(title, (*settings, *steps))),
         consequences=tuple(consequences),
         undo_text=_("Remove the OSDs and wipe their disks."),
         cancel_effect_text=_("Even if you cancel, an OSD whose creation has started may still be completed."),
@@ -154,7 +164,7 @@ def plan_remove_osd(state: CephState, name: str, cluster: str) -> Plan:
     return Plan(
         title=_("Remove {osd}").format(osd=osd.name),
         cluster=cluster,
-        steps=tuple(steps),
+        steps=(*rebuild_limit_steps(state, removed={osd.id}), *steps),
         consequences=tuple(consequences),
         undo_text=_("Wipe the disk and add it as a new OSD."),
         cancel_effect_text=_("If you cancel while its data is still moving, the OSD returns to its previous state."),

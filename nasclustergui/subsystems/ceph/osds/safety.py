@@ -3,12 +3,12 @@
 import re
 
 from nasclustergui.core.errors import InvalidInput, NotFound
+from nasclustergui.core.failover_volumes import NEARFULL_RATIO, usable_bytes
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.ceph.availability import pool_availability
 from nasclustergui.subsystems.ceph.model import CephState, Osd
+from nasclustergui.subsystems.ceph.reservation import claimed_bytes, volume_disks
 from nasclustergui.subsystems.ceph.verification import does_not_exist_text
-
-NEARFULL_RATIO = 0.85  # Ceph's default
 
 
 def require_osd(state: CephState, name: str) -> Osd:
@@ -74,4 +74,7 @@ def reason_against_emptying(state: CephState, osd: Osd) -> str:
     free_bytes = sum(max(0.0, NEARFULL_RATIO * (other.size or 0) - (other.used or 0)) for other in targets)
     if (osd.used or 0) > free_bytes:
         return _("The data of {osd} would make the remaining OSDs nearly full.").format(osd=osd.name)
+    disks = volume_disks(state)
+    if disks.pop(osd.id, None) and (claimed_bytes(state) or 0) > usable_bytes(list(disks.values())):
+        return _("Without {osd}, the failover volumes could fill the remaining OSDs.").format(osd=osd.name)
     return ""

@@ -17,6 +17,7 @@ from nasclustergui.subsystems.share.failover.read import FailoverFacts
 from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.holders import steps
 from nasclustergui.subsystems.share.holders.consequences import address_consequence
+from nasclustergui.subsystems.share.holders.pool_settings import room_steps
 from nasclustergui.subsystems.share.holders.validation import require_room
 from nasclustergui.subsystems.share.model.failover import FailoverVolume, VolumeDefinition
 from nasclustergui.subsystems.share.model.failover_faults import agent_fault, outage_reason
@@ -106,6 +107,7 @@ def plan_grow_failover_volume(facts: FailoverFacts, name: str, size: int) -> Pla
     if not node or agent_fault(volume, node):
         hint = outage_reason(volume) or f"{node}: {agent_fault(volume, node)}"
         raise InvalidInput(_("Failover volume {volume} cannot grow now.").format(volume=name), hint=hint)
+    room = room_steps(facts.pool.with_volume(name, size), node)
     title = _("Grow failover volume {volume} to {size}").format(volume=name, size=format_size(size))
     grow = Step(title, node, steps.agent_command("grow", name, str(size)), driver="nodes", risk=Risk.CAUTION)
     shares = state.shares_on(volume.share_volume)
@@ -118,12 +120,14 @@ def plan_grow_failover_volume(facts: FailoverFacts, name: str, size: int) -> Pla
         title=title,
         cluster=facts.smb.profile.name,
         steps=(
+            *room.steps,
             steps.flush_step(node, name),
             grow.with_postconditions(steps.is_mounted(name, volume.agents, size=size)),
         ),
         consequences=(
             Consequence(Severity.WARN, _("Clients of the volume are disconnected for a few seconds"), text),
             *lost_lock_consequences(sessions),
+            *room.consequences,
         ),
         undo_text=_("This cannot be undone."),
         locked_resources=("share/addresses", failover_volume_path(name)),

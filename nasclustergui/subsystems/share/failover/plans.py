@@ -25,6 +25,7 @@ from nasclustergui.subsystems.share.failover.tuning import tuning_step
 from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.holders import consequences, steps, validation
 from nasclustergui.subsystems.share.holders.facts import PACKAGES
+from nasclustergui.subsystems.share.holders.pool_settings import room_steps
 from nasclustergui.subsystems.share.model.failover import (
     FailoverVolumeSpec,
     VolumeDefinition,
@@ -78,6 +79,7 @@ def failover_volume_steps(
     validation.require_room(facts.pool, spec.name, spec.size)
     names = [node.name for node in nodes]
     first = names[0]
+    room = room_steps(facts.pool.with_volume(spec.name, spec.size), first)
     is_first_volume = not state.failover_volumes.keys() - {spec.name}
     may_shorten = is_first_volume and not spec.keeps_ceph_timeouts
     may_shorten = may_shorten and not any(disk.is_rotational for disk in facts.pool.disks)
@@ -94,6 +96,7 @@ def failover_volume_steps(
         *([unused_addresses_step(first, [definition.address])] if is_address_new else ()),
         *in_parallel(_("Prepare the nodes"), packages),
         steps.pool_step(first, facts.pool),
+        *room.steps,
         *([tuning_step(first, may_shorten_timeouts=may_shorten)] if is_first_volume else ()),
         *(step for name in names for step in steps.agent_installation_steps(name)),
         create,
@@ -112,6 +115,7 @@ def failover_volume_steps(
         *consequences.expectation_consequences(facts.pool, {node.name: node.holder for node in nodes}),
         *([consequences.timeouts_consequence()] if may_shorten else ()),
         *([samba_restart_consequence()] if restarts_samba else ()),
+        *room.consequences,
         *serving.consequences,
     )
     mounted = last.with_postconditions(steps.is_mounted(spec.name, names))

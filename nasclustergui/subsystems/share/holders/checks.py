@@ -7,17 +7,24 @@ from typing import Annotated
 from nasclustergui.core.check import Check
 from nasclustergui.core.check_args import JSON
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.events import Resolution
+from nasclustergui.core.failover_volumes import BACKFILLFULL_RATIO, FAILOVER_COPIES
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.patience import Obstacle
 from nasclustergui.core.plan import Step
-from nasclustergui.core.postcondition import PostconditionUnsatisfiable
+from nasclustergui.core.postcondition import PostconditionPending, PostconditionUnsatisfiable
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import format_size
+from nasclustergui.core.units import format_count, format_percent, format_size
 from nasclustergui.remote.node import Nodes
+from nasclustergui.subsystems.share.holders.facts import PoolFacts
+from nasclustergui.subsystems.share.holders.read import read_pool_facts
 from nasclustergui.subsystems.share.model.failover import AgentPhase
 from nasclustergui.subsystems.share.parse.status import parse_status
 from nasclustergui.subsystems.share.query import query_node
+
+FULLEST_FRACTION = BACKFILLFULL_RATIO + 0.005  # Disks and weights are rounded.
 
 
 @dataclass(frozen=True)
@@ -46,3 +53,39 @@ class VolumeIsMounted(Check[Nodes], postcondition="failover-volume-mounted"):
                 if reason := agent.error or agent.ceph_error:
                     notes.append(f"{name}: {printable(reason)}")
         return join_sentences(_("Volume {volume} is not mounted.").format(volume=self.volume), *notes)
+
+
+@dataclass(frozen=True)
+class CopiesAreSpread(Check[Nodes], postcondition="failover-copies-spread"):
+    """All copies are in their place, and volumes of `size` bytes together would overfill no disk."""
+
+    size: int
+
+    def find_difference(self, nodes: Nodes, step: Step, job: Job) -> str:
+        try:
+            pool = read_pool_facts(nodes[step.node], job)
+        except NasError as error:
+            raise PostconditionPending(Obstacle(str(error))) from error
+        if obstacle := self.find_obstacle(pool):
+            job.report_progress(obstacle.text, 1 - pool.unsettled_groups / max(1, pool.groups))
+            raise PostconditionPending(obstacle)
+        return ""
+
+    def find_obstacle(self, pool: PoolFacts) -> Obstacle | None:
+        again = _("Make the same change again to continue.")
+        if hosts := dict.fromkeys(disk.host for disk in pool.disks if not disk.is_up):
+            text = _("A disk of {nodes} is not working.").format(nodes=summarize_names(hosts))
+            return Obstacle(text, advice=join_sentences(_("Start the node or replace the disk first."), again))
+        advice = join_sentences(_("Check Ceph's health."), again)
+        if pool.unsettled_groups or not pool.groups:
+            text = _("{done} of {total} parts are in their place. Objects left to move: {objects}.").format(
+                done=pool.groups - pool.unsettled_groups,
+                total=pool.groups,
+                objects=format_count(pool.misplaced_objects),
+            )
+            return Obstacle(text, Resolution.AUTOMATIC, advice)
+        fullest = pool.fullest_fraction(self.size + pool.other_pools_bytes // FAILOVER_COPIES)
+        if fullest > FULLEST_FRACTION:
+            text = _("Waiting for Ceph's balancer. Full volumes would still fill a disk to {percent}.")
+            return Obstacle(text.format(percent=format_percent(100 * fullest)), Resolution.AUTOMATIC, advice)
+        return None

@@ -3,18 +3,12 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.osd_memory import lacks_memory, memory_advice, memory_shortage_text
 from nasclustergui.core.plan import Consequence
-from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.holders.facts import HolderFacts, PoolFacts
 
-_MEMORY_PER_PART = 4_000_000_000  # For the system, and for each OSD. A machine with 4 GiB reports about this much.
 _SLOW_LINK_MEGABITS = 1000
-
-
-def recommended_memory(osd_count: int) -> int:
-    """Return the bytes that a node should have."""
-    return _MEMORY_PER_PART * (1 + osd_count)
 
 
 def durability_consequence() -> Consequence:
@@ -38,13 +32,10 @@ def address_consequence(address: str, siblings: Sequence[str] = ()) -> Consequen
 
 def expectation_consequences(pool: PoolFacts, nodes: Mapping[str, HolderFacts]) -> Iterator[Consequence]:
     for name, node in nodes.items():
-        needed = recommended_memory(sum(disk.host == name for disk in pool.disks))
-        if 0 < node.memory < needed:
-            text = _(
-                "It has {memory}, and should have 4 GB plus 4 GB for each OSD. Under pressure, the volume can hang."
-            )
-            title = _("{node} has too little memory").format(node=name)
-            yield Consequence(Severity.WARN, title, text.format(memory=format_size(node.memory)))
+        count = sum(disk.host == name for disk in pool.disks)
+        if lacks_memory(node.memory, count):
+            text = join_sentences(memory_shortage_text(name, node.memory, count), memory_advice())
+            yield Consequence(Severity.WARN, _("{node} has too little memory").format(node=name), text)
     if any(disk.is_rotational for disk in pool.disks):
         text = _("Flushed writes can be slower than on GlusterFS, and a failover takes about 40 seconds.")
         yield Consequence(Severity.WARN, _("Ceph uses hard disks"), text)

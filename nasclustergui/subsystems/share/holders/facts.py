@@ -1,10 +1,10 @@
 """What decides whether a node can hold failover volumes, and how much Ceph can store."""
 
 import re
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
-from nasclustergui.core.failover_volumes import FAILOVER_COPIES, usable_bytes
+from nasclustergui.core.failover_volumes import FAILOVER_COPIES, HostDisk, usable_bytes
 from nasclustergui.machines.programs.catalog import FAILOVER_AGENT
 
 PACKAGES = FAILOVER_AGENT.packages
@@ -39,11 +39,20 @@ class HolderFacts:
 
 @dataclass(frozen=True)
 class OsdDisk:
-    """An OSD that is in, or a disk that is about to become one. `size` is in bytes."""
+    """An OSD that is in, or a disk that is about to become one.
+
+    Attributes:
+        size: In bytes.
+        weight: Its CRUSH weight in bytes, or 0 if it is no OSD yet.
+        groups: How many placement groups of the volumes' pool belong on it.
+    """
 
     host: str
     size: int
     is_rotational: bool = False
+    is_up: bool = True
+    weight: int = 0
+    groups: int = 0
 
 
 @dataclass(frozen=True)
@@ -53,18 +62,44 @@ class PoolFacts:
     Attributes:
         other_pools_bytes: What the other pools take of the disks, with all copies.
         image_sizes: The images in the volumes' pool.
+        groups: The number of placement groups that this pool is to have.
+        unsettled_groups: How many of them are not yet split, complete and in their place.
+        misplaced_objects: The copies in this pool that Ceph still has to move or to make.
+        options: Ceph's central configuration, by "SECTION/NAME".
     """
 
     disks: tuple[OsdDisk, ...] = ()
     has_pool: bool = False
     other_pools_bytes: int = 0
     image_sizes: Mapping[str, int] = field(default_factory=dict)
+    groups: int = 0
+    unsettled_groups: int = 0
+    misplaced_objects: int = 0
+    options: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def host_disks(self) -> list[HostDisk]:
+        return [(disk.host, disk.size) for disk in self.disks]
 
     @property
     def capacity(self) -> int:
-        """What all volumes together may have, in whole GiB. It still fits after Ceph has replaced a failed disk."""
-        usable = usable_bytes([(disk.host, disk.size) for disk in self.disks])
-        return max(0, usable - self.other_pools_bytes // FAILOVER_COPIES) // _GIB * _GIB
+        """What all volumes together may have, in whole GiB."""
+        return max(0, usable_bytes(self.host_disks) - self.other_pools_bytes // FAILOVER_COPIES) // _GIB * _GIB
+
+    @property
+    def claimed_bytes(self) -> int:
+        """What Ceph stores once all volumes are full, without the copies."""
+        return sum(self.image_sizes.values()) + self.other_pools_bytes // FAILOVER_COPIES
+
+    def with_disks(self, disks: Iterable[OsdDisk]) -> PoolFacts:
+        return replace(self, disks=(*self.disks, *disks))
+
+    def with_volume(self, name: str, size: int) -> PoolFacts:
+        return replace(self, image_sizes={**self.image_sizes, name: size})
+
+    def fullest_fraction(self, claimed: int) -> float:
+        """Return how full the fullest disk would be with `claimed` bytes, as the placement groups lie now."""
+        return max((claimed * disk.groups / max(1, self.groups) / disk.size for disk in self.disks), default=0.0)
 
     def room_for(self, name: str) -> int:
         """Return the largest size that this volume may have."""

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.failover_volumes import FAILOVER_CEPH_USER, FAILOVER_POOL
+from nasclustergui.core.failover_volumes import FAILOVER_CEPH_USER, FAILOVER_POOL, placement_group_count
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
@@ -26,7 +26,6 @@ from nasclustergui.subsystems.share.samba.restart import restart_outdated_smbd_s
 from nasclustergui.subsystems.share.subvolumes.steps import installation_steps
 
 CEPH_TIMEOUT = 300.0
-_GROUPS_PER_OSD = 32
 _TAKE_ADDRESS = 'own=$(ctdb pnn) && { ctdb -X ip all | grep -F "|$1|$own|" || ctdb moveip "$1" "$own"; }'
 
 
@@ -39,9 +38,8 @@ def definition_path(name: str) -> str:
 
 
 def pool_step(node: str, pool: PoolFacts) -> Step:
-    """The number of placement groups is fixed, since the autoscaler does not run on Debian 13."""
-    wanted = max(len(pool.disks), 3) * _GROUPS_PER_OSD // 3
-    groups = 1 << (wanted - 1).bit_length()
+    """The autoscaler is off, since it would give an empty pool too few placement groups for its later size."""
+    groups = placement_group_count(pool.host_disks)
     command = shell(load_script("failover", "create_pool.sh"), FAILOVER_POOL, str(groups), timeout=CEPH_TIMEOUT)
     exists = command_succeeds(
         _("Pool {name} exists").format(name=FAILOVER_POOL), Command(("rbd", "ls", FAILOVER_POOL), timeout=60.0)

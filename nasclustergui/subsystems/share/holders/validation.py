@@ -3,8 +3,8 @@
 import re
 
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.failover_volumes import FAILOVER_COPIES, more_room_advice
-from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.failover_volumes import FAILOVER_COPIES
+from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_size, parse_size
 from nasclustergui.subsystems.share.holders.facts import HolderFacts, PoolFacts
@@ -45,10 +45,7 @@ def require_room(pool: PoolFacts, name: str, size: int) -> None:
     room = pool.room_for(name)
     if size > room:
         text = _("Ceph has room for a volume of at most {size}.").format(size=format_size(room))
-        hint = join_sentences(
-            _("That allows for three copies, the other volumes and pools, and a failed disk."),
-            more_room_advice([(disk.host, disk.size) for disk in pool.disks]),
-        )
+        hint = _("That allows for three copies and the other volumes. For more, add a disk to each node.")
         raise InvalidInput(text, field="size", hint=hint)
 
 

@@ -14,7 +14,6 @@ from nasclustergui.cluster.setup.plans import plan_setup
 from nasclustergui.cluster.setup.profile import profile_from_description
 from nasclustergui.cluster.setup.used_disks import reject_used_disks
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan
 from nasclustergui.machines.block_devices.model import DiskFinding, DiskFindingKind, DiskSurvey
 from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind
@@ -151,11 +150,11 @@ def test_filter_of_ceph_does_not_block_a_machine_that_the_setup_will_admit(has_f
     assert finding.text == f"The machine cannot reach port {ports} on node2"
 
 
-def test_checks_warn_of_too_little_memory_for_the_osds() -> None:
+def test_checks_refuse_too_little_memory_for_the_osds() -> None:
     first, *others = WITH_DISKS.machines
-    description = replace(WITH_DISKS, machines=(replace(first, disks=("/dev/sdb", "/dev/sdc")), *others))
-    warnings = [item for item in report_with(description=description).findings if item.severity is Severity.WARN]
-    assert [(item.node, "2 OSDs" in item.text) for item in warnings] == [("node1", True)]
+    description = replace(WITH_DISKS, machines=(replace(first, disks=("/dev/sdb", "/dev/sdc", "/dev/sdd")), *others))
+    (finding,) = report_with(description=description).blocking_findings
+    assert finding.text == "node1 has 7.6\xa0GiB of memory, but needs 9.8\xa0GiB for 3 disks in Ceph"
 
 
 def test_plan_leads_to_a_mounted_volume_without_glusterfs() -> None:

@@ -11,7 +11,7 @@ from nasclustergui.cluster.file_server.protection.model import DataKind, Protect
 from nasclustergui.cluster.file_server.protection.report import protection_report
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, PlanOutdated
-from nasclustergui.core.failover_volumes import FAILOVER_POOL, more_room_advice, usable_bytes
+from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.subsystems.ceph.actions import row_actions
@@ -162,10 +162,3 @@ def test_only_a_copy_with_another_place_is_said_to_be_rebuilt(down: tuple[int, .
     (problem,) = (problem for problem in problems(state) if problem.key == "ceph/check/OSD_DOWN")
     assert ("Ceph rebuilds them elsewhere" in problem.text) is is_rebuilt
     assert "replace it" in problem.advice[0]
-
-
-@pytest.mark.parametrize(("disks_per_node", "added", "advice"), [(1, 2, "add two OSDs"), (2, 1, "add an OSD")])
-def test_advice_for_more_room_gains_room(disks_per_node: int, added: int, advice: str) -> None:
-    row = [(node, 4 << 40) for node in ceph_states.NODES]
-    assert advice in more_room_advice(row * disks_per_node)
-    assert usable_bytes(row * (disks_per_node + added)) > usable_bytes(row * disks_per_node)

@@ -170,13 +170,14 @@ def test_agent_that_has_stopped_reporting_is_silent() -> None:
     [
         ([[1000], [1000], [1000]], 850),
         ([[4000], [1000], [1000]], 850),  # Each host holds one copy.
-        ([[1000, 1000]] * 3, 850),  # A failed disk's data goes to its host's other disk.
-        ([[1000]] * 4, 850),
-        ([[1000]] * 7, 1700),
+        ([[1000, 1000]] * 3, 1700),
+        ([[1000, 2000], [2000, 500], [3000]], 2125),
+        ([[1000]] * 4, 1133),
+        ([[1000]] * 7, 1983),
         ([[1000], [1000]], 0),
     ],
 )
-def test_capacity_leaves_room_for_a_failed_disk(hosts: list[list[int]], gibibytes: int) -> None:
+def test_capacity_holds_three_copies_on_three_hosts(hosts: list[list[int]], gibibytes: int) -> None:
     disks = tuple(OsdDisk(f"node{n}", size * GIB) for n, sizes in enumerate(hosts) for size in sizes)
     assert PoolFacts(disks).capacity == gibibytes * GIB
 
