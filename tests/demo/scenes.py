@@ -154,6 +154,7 @@ SCENES: dict[str, DemoScene | DialogScene] = {
     "consul-sessions": DemoScene("window:Consul", ("Sessions and locks",)),
     "coordination": DemoScene("window:etcd", ("Coordination", "Leases")),
     "copy-keys": DialogScene(lambda window: CopyKeysDialog(PROFILE, Mock(), window)),
+    "disks-and-space": DemoScene("window:Storage"),
     "docker": DemoScene("docker.tab:services"),
     "domain-join": DialogScene(join_dialog),
     "drbd": DemoScene("window:DRBD"),
