@@ -1,7 +1,7 @@
 """Tell IP addresses from host names, and combine either with a port."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from ipaddress import ip_address
 
 
@@ -38,3 +38,8 @@ def replace_addresses(text: str, replacements: Mapping[str, str]) -> str:
     for old, new in replacements.items():
         text = re.sub(address_pattern(old), new, text)
     return text
+
+
+def closest_address(addresses: Iterable[str], other: str) -> str:
+    """Return the IP address that has the longest prefix in common with another one."""
+    return min(addresses, key=lambda address: (int(ip_address(address)) ^ int(ip_address(other))).bit_length())

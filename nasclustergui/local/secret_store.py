@@ -113,7 +113,7 @@ class StoreOrPromptCredentials(Credentials):
     """Provides login secrets from the store, or else by prompting the user with `ask`."""
 
     def __init__(self, store: SecretStore, ask: PromptHandler | None = None) -> None:
-        self._store = store
+        self.store = store
         self._ask = ask
         self._rejected: set[str] = set()
 
@@ -137,7 +137,7 @@ class StoreOrPromptCredentials(Credentials):
             if second is None:
                 break
             if first.secret.reveal() == second.secret.reveal():
-                self._store.put(
+                self.store.put(
                     keyring_entry_name(kind, key_path), first.secret, remember=first.remember or second.remember
                 )
                 return first.secret
@@ -168,7 +168,7 @@ class StoreOrPromptCredentials(Credentials):
         if answer is None:
             return None
         verify(answer.secret)
-        self._store.put(keyring_entry_name(PromptKind.CONSUL_TOKEN, cluster), answer.secret, remember=answer.remember)
+        self.store.put(keyring_entry_name(PromptKind.CONSUL_TOKEN, cluster), answer.secret, remember=answer.remember)
         return answer.secret
 
     def answer(self, user: str, host: str, prompt: str) -> Secret | None:
@@ -184,23 +184,23 @@ class StoreOrPromptCredentials(Credentials):
         """Forget a rejected secret. `kind` is the name of the method that provided it, and `identity` its arguments."""
         key = keyring_entry_name(PromptKind(kind), *identity)
         self._rejected.add(key)
-        self._store.forget(key)
+        self.store.forget(key)
 
     def _get_or_prompt(self, kind: PromptKind, identity: tuple[str, ...], text: str) -> Secret | None:
         key = keyring_entry_name(kind, *identity)
-        stored = self._store.get(key)
+        stored = self.store.get(key)
         if stored is not None:
             return stored
         answer = self._prompt(kind, identity, text)
         if answer is None:
             return None
-        self._store.put(key, answer.secret, remember=answer.remember)
+        self.store.put(key, answer.secret, remember=answer.remember)
         return answer.secret
 
     def _prompt(self, kind: PromptKind, identity: tuple[str, ...], text: str) -> PromptAnswer | None:
         if self._ask is None:
             return None
-        problem = self._store.keyring_error
+        problem = self.store.keyring_error
         question = LoginPrompt(
             kind=kind,
             text=text,

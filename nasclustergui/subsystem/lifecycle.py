@@ -10,6 +10,7 @@ from nasclustergui.core.events import Problem
 from nasclustergui.core.impact import FailureEffect, FailureScenario
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.ports import ListeningService
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystem.binding import overrides
 from nasclustergui.subsystem.manager import Cluster, Manager
@@ -33,6 +34,9 @@ class LifecycleSteps(NamedTuple):
     A joining node must be able to connect to each (address, TCP port) of `required_ports`, or the join is refused.
     The join first opens the ports of `joined_services` in the firewalls of their nodes.
 
+    A removal runs the `data_steps` of all subsystems first, while the node still has its roles, and the `final_steps`
+    once it has left everything else. It opens the ports of `listening_services`, which take over from the node.
+
     `settings_set_before_drain` names what a drain would set but finds already set. The drain's record keeps these
     names, and the undrain omits each step whose `driver_args["clears"]` is one of them.
     """
@@ -43,6 +47,9 @@ class LifecycleSteps(NamedTuple):
     required_ports: tuple[tuple[str, int], ...] = ()
     settings_set_before_drain: tuple[str, ...] = ()
     joined_services: tuple[ServiceNodes, ...] = ()
+    data_steps: tuple[Step, ...] = ()
+    final_steps: tuple[Step, ...] = ()
+    listening_services: tuple[ListeningService, ...] = ()
 
     def steps_preserving(self, settings: Collection[str]) -> tuple[Step, ...]:
         return tuple(step for step in self.steps if step.driver_args.get("clears") not in settings)
@@ -60,6 +67,9 @@ def concatenate_steps(parts: list[LifecycleSteps]) -> LifecycleSteps:
         required_ports=tuple(pair for part in parts for pair in part.required_ports),
         settings_set_before_drain=tuple(setting for part in parts for setting in part.settings_set_before_drain),
         joined_services=tuple(service for part in parts for service in part.joined_services),
+        data_steps=tuple(step for part in parts for step in part.data_steps),
+        final_steps=tuple(step for part in parts for step in part.final_steps),
+        listening_services=tuple(service for part in parts for service in part.listening_services),
     )
 
 

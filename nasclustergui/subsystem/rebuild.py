@@ -4,11 +4,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from enum import IntEnum
 from functools import cached_property
-from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.events import Problem, Severity
-from nasclustergui.core.ip_addresses import is_ip_address
+from nasclustergui.core.ip_addresses import closest_address, is_ip_address
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.subsystem.binding import overrides
@@ -86,12 +85,7 @@ class RebuildTarget:
 
     def closest_address(self, other_address: str) -> str:
         """Return the machine's address in the network that is closest to another IP address."""
-        return min(self.machine.addresses, key=lambda address: _distance(address, other_address))
-
-
-def _distance(first: str, second: str) -> int:
-    """Return the number of bits after the common prefix of two IP addresses."""
-    return (int(ip_address(first)) ^ int(ip_address(second))).bit_length()
+        return closest_address(self.machine.addresses, other_address)
 
 
 class RebuildStage(IntEnum):

@@ -1,4 +1,4 @@
-"""Add a node from the Nodes page: show the dialog, verify host keys, save the profile, and reopen the cluster."""
+"""Add a node to a cluster that the setup has not created: check it, save the profile, and reopen the cluster."""
 
 from collections.abc import Callable
 from functools import partial

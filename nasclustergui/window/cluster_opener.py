@@ -256,7 +256,7 @@ class ClusterOpener(QObject):
         # an explicit reconnect also prompts for the host key again
         workspace.reconnect_requested.connect(self._host_keys.allow_new_prompts)
         self._host_keys.rebuild_requested.connect(lambda node: workspace.run_action(f"node.rebuild:{node}"))
-        workspace.nodes_page.add_requested.connect(self._add_node)
+        workspace.nodes_page.add_requested.connect(partial(workspace.install_flow.add_node, self._add_to_profile))
         workspace.discovery_flow.profile_update_requested.connect(self.extend_profile)
         workspace.discovery_flow.settings_requested.connect(self.edit_cluster)
         workspace.discovery_flow.profile_saved.connect(self._on_saved)
@@ -290,7 +290,7 @@ class ClusterOpener(QObject):
         workspace.nodes_page.add_button.set_enabled(session.file is not None, disabled_reason=disabled_reason)
         return workspace
 
-    def _add_node(self) -> None:
+    def _add_to_profile(self) -> None:
         """Add a machine to the profile, then reopen the cluster and start joining it."""
         from nasclustergui.window.add_node import AddNodeFlow
 

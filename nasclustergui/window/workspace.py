@@ -73,6 +73,7 @@ from nasclustergui.ui.status_feed import StatusFeed
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.window.controller import REFRESH_INTERVAL_MS, ClusterController
 from nasclustergui.window.desktop_notifications import DesktopNotifier
+from nasclustergui.window.install_node import InstallNodeFlow
 from nasclustergui.window.kept_forms import KeptForms
 from nasclustergui.window.live_actions import needs_live_cluster
 from nasclustergui.window.main_window import MainWindow
@@ -168,9 +169,12 @@ class Workspace(QObject):
         self.backup_flow.reminder_changed.connect(self.overview.show_backup_reminder)
         self.share_flow = ShareVolumeFlow(session, jobs, window)
         self.setup_guide = SetupGuideFlow(self.controller.state, window)
+        node_flow = NodeFlow(session, jobs, window)
+        self.install_flow = InstallNodeFlow(session, jobs, window, join_flow=node_flow)
         own_flows = (
             self.setup_guide,
-            NodeFlow(session, jobs, window),
+            self.install_flow,
+            node_flow,
             RebuildFlow(session, jobs, window),
             FileRestoreFlow(session, jobs, window),
             IncidentFlow(session, jobs, window),

@@ -84,6 +84,7 @@ from tests.support import (
     balancer_scenes,
     docker_states,
     monitoring_states,
+    node_addition,
     replica_states,
     service_scenes,
     thin_pools,
@@ -159,6 +160,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     adding.form.name.setText("node40")
     adding.start()
     yield adding
+    yield node_addition.checked_dialog(window)
     yield AdminLoginDialog(Mock(profile=PROFILE), window, bool)
     texts = ("a\nb\nc\n", "a\nB\nc\n", "a\nb2\nc\n")
     yield MergeDialog(EditConflict(Mock(key=b"/web"), Mock(), merge(*texts), texts), PROFILE, window)

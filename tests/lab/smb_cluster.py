@@ -7,6 +7,7 @@ import time
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 from tempfile import mkdtemp
 from typing import Self
@@ -72,8 +73,9 @@ def wait_for_floating_address(lab: Lab, n: int) -> str:
 class WritingClient:
     """Opens a new connection every `interval` seconds and writes one file, for the duration of a `with` block."""
 
-    def __init__(self, lab: Lab, address: str, interval: float = 1) -> None:
+    def __init__(self, lab: Lab, address: str, interval: float = 1, *, share: str = SHARE) -> None:
         self._lab = lab
+        self._share = share
         self._address = address
         self._interval = interval
         self._folder = Path(mkdtemp(dir=lab.paths.root))
@@ -97,7 +99,8 @@ class WritingClient:
 
     def _write(self, file: Path) -> None:
         file.write_text(file.name * 4096)
-        if smbclient(self._lab, self._address, f"put {file} {file.name}", seconds=WRITE_SECONDS).returncode == 0:
+        put = f"put {file} {file.name}"
+        if smbclient(self._lab, self._address, put, share=self._share, seconds=WRITE_SECONDS).returncode == 0:
             self._acknowledged_at[file] = time.monotonic()
 
     def wait_for_writes(self, count: int = WRITE_SECONDS + 1) -> None:
@@ -119,8 +122,9 @@ class WritingClient:
         copies = Path(mkdtemp(dir=self._folder))
         fetch = f"lcd {copies}; prompt; recurse; mget {self._folder.name}-*"
         # CTDB resets the connection when it moves the address back to a node that has recovered.
-        if not wait_until(lambda: smbclient(self._lab, self._address, fetch).returncode == 0, 120, pause=2):
-            result = smbclient(self._lab, self._address, fetch, seconds=120 + len(files))
+        run = partial(smbclient, self._lab, self._address, fetch, share=self._share)
+        if not wait_until(lambda: run().returncode == 0, 120, pause=2):
+            result = run(seconds=120 + len(files))
             assert result.returncode == 0, result.stdout[-2000:] + result.stderr[-2000:]
         contents = {copy.name: copy.read_text() for copy in copies.rglob("*") if copy.is_file()}
         return [file.name for file in files if contents.get(file.name) != file.read_text()]

@@ -6,6 +6,8 @@ from dataclasses import replace
 from nasclustergui.cluster.setup.description import StorageDescription
 from nasclustergui.cluster.setup.plans import plan_setup
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.recipe import build_plan
+from tests.support.node_addition import addition_plan
 from tests.support.setup_facts import (
     ALL_SERVICES,
     OFFICE,
@@ -25,3 +27,6 @@ def examples() -> Iterator[Plan]:
     yield plan_setup(with_thin_support(facts))
     yield plan_setup(with_thin_support(fresh_facts(OFFICE)))
     yield plan_setup(failover_facts())
+    yield addition_plan()
+    if follow_up := addition_plan(has_backup=True).follow_up_recipe:
+        yield build_plan(follow_up)

@@ -38,7 +38,7 @@ SAVED_BY_TESTS = {
         "subsystems/etcd/access/test_view.py", "test_stale_data_is_marked_and_disables_changes", "access-users"
     ),
     "add-node": SavedByTest(
-        "cluster/membership/test_join_dialogs.py", "test_check_results_appear_during_the_inspection", "join-add-blocked"
+        "window/test_install_node_dialog.py", "test_plan_is_forgotten_for_another_machine", "add-node"
     ),
     "bitrot": SavedByTest("subsystems/gluster/bitrot/test_view.py", "test_heal_requires_a_verified_copy", "bitrot"),
     "brick-guard": SavedByTest(

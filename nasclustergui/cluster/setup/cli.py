@@ -75,7 +75,7 @@ def setup(options: Namespace) -> Exit:
             _read(partial(session.lock_machines, unreachable=login_errors, wait_seconds=options.wait_lock))
         members = [node.name for node in session.existing_profile.nodes] if session.existing_profile else []
         report = _read(lambda job: check_machines(session.description, session.nodes, job, login_errors, members))
-        _print_findings(report, options)
+        print_findings(report, is_result=options.check and not (options.json or options.script))
         if options.wipe is not None:
             report.raise_if_blocked()
             return _wipe(session, options)
@@ -155,9 +155,8 @@ def _print_status_hint(cluster: str) -> None:
     print_stderr(_("To see the state of the cluster, run: {command}").format(command=command))
 
 
-def _print_findings(report: CheckReport, options: Namespace) -> None:
-    """Print all findings as the result of --check. Otherwise, note only those that need attention."""
-    is_result = options.check and not (options.json or options.script)
+def print_findings(report: CheckReport, *, is_result: bool = False) -> None:
+    """Print all findings as the command's result. Otherwise, note only those that need attention."""
     for finding in report.findings:
         needs_attention = finding.is_blocking or finding.severity >= Severity.UNKNOWN
         label = _("Warning") if needs_attention else _("OK")

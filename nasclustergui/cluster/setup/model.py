@@ -144,7 +144,8 @@ class SetupFacts:
     Attributes:
         existing_profile: The stored profile, or None for a new cluster.
         ssh_key_steps: The steps that install the user's SSH key on machines that needed the password.
-        ceph_pool: The OSDs and images that an interrupted setup has left.
+        ceph_pool: The OSDs and images that exist already.
+        joins_ceph: Whether new machines get access to Ceph although their disks become bricks.
     """
 
     description: ClusterDescription
@@ -163,6 +164,7 @@ class SetupFacts:
     ups: UpsExtension = field(default_factory=UpsExtension)
     administrator_keys: KeyAdmission = field(default_factory=KeyAdmission)
     gluster_tls: TlsSurvey = field(default_factory=TlsSurvey)
+    joins_ceph: bool = False
 
     @property
     def storage_machines(self) -> tuple[SetupMachineFacts, ...]:
@@ -203,7 +205,7 @@ class SetupFacts:
     def machines_needing_ceph(self) -> tuple[SetupMachineFacts, ...]:
         """The machines that join Ceph or get further OSDs."""
         if self.description.uses_gluster:
-            return ()
+            return self.machines_needing(SetupPart.SMB) if self.joins_ceph else ()
         return tuple(
             machine
             for machine in self.storage_machines

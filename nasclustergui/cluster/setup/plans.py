@@ -68,7 +68,7 @@ def plan_setup(facts: SetupFacts) -> Plan:
     reject_late_tls(facts)
     admissions = tuple(admit_steps(facts))
     opens_ports = any(open_ports_steps(facts, machine) for machine in facts.machines)
-    completion = in_parallel(_("Record what has been set up"), _completion_steps(facts))
+    completion = completion_steps(facts)
     if not (completion or facts.ssh_key_steps or admissions or opens_ports):
         raise AlreadyInEffect(_("Cluster {name} has already been set up. Nothing was changed.").format(name=name))
     preparation = [step for machine in facts.machines for step in _machine_steps(facts, machine)]
@@ -186,13 +186,14 @@ def _with_shown_input(step: Step) -> Step:
     return replace(step, driver_args={**step.driver_args, **SHOW_STDIN})
 
 
-def _completion_steps(facts: SetupFacts) -> Iterator[Step]:
+def completion_steps(facts: SetupFacts) -> tuple[Step, ...]:
+    """Return the last steps of the plan, after which a later run leaves the machines alone."""
+    steps = []
     for machine in facts.machines:
-        if entries := (
-            *(part.value for part in machine.pending_parts),
-            *map(disk_completion_entry, machine.pending_disks),
-        ):
-            yield completion_step(machine.name, entries)
+        parts = (part.value for part in machine.pending_parts)
+        if entries := (*parts, *map(disk_completion_entry, machine.pending_disks)):
+            steps.append(completion_step(machine.name, entries))
+    return in_parallel(_("Record what has been set up"), steps)
 
 
 def completion_step(node: str, entries: Sequence[str]) -> Step:

@@ -52,9 +52,9 @@ def find_profile_file(name: str) -> Path | None:
     return profiles.find_profile(name) if name in names else None
 
 
-def save_merged_profile(profile: Profile) -> Path:
-    """Save a new profile, or merge it into the stored one of the same name. Raises InvalidInput."""
-    file = find_profile_file(profile.name)
+def save_merged_profile(profile: Profile, file: Path | None = None) -> Path:
+    """Save a new profile, or merge it into `file` or the stored one of the same name. Raises InvalidInput."""
+    file = file or find_profile_file(profile.name)
     if file is None:
         return profiles.save_profile(profile)
     edit_profile_file(file, lambda existing: merge_profiles(existing, profile))

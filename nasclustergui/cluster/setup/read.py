@@ -17,6 +17,7 @@ from nasclustergui.cluster.setup.model import (
     SetupPart,
     SystemFacts,
     chosen_parts,
+    disk_completion_entry,
 )
 from nasclustergui.cluster.setup.session import SetupSession
 from nasclustergui.cluster.setup.steps.packages import ALL_PACKAGES
@@ -60,6 +61,7 @@ def read_setup_facts(
         machines=tuple(gather_or_raise(tasks, job).values()),
         existing_profile=session.existing_profile,
         ssh_key_steps=tuple(ssh_key_steps),
+        joins_ceph=session.joins_ceph,
     )
     new_nodes = [machine.name for machine in facts.machines_needing(SetupPart.BASE)]
     if new_nodes and session.existing_profile:
@@ -80,7 +82,7 @@ def _with_ceph(facts: SetupFacts, session: SetupSession, job: Job) -> SetupFacts
     addresses |= {machine.name: machine.address for machine in facts.machines}
     facts = replace(facts, ceph=read_ceph_facts(session.nodes, addresses, job))
     admin_nodes = session.profile.ceph.nodes
-    if admin_nodes and not facts.has_failover_volume:
+    if admin_nodes:
         return replace(facts, ceph_pool=read_pool_facts(session.nodes[admin_nodes[0]], job))
     return facts
 
@@ -91,9 +93,13 @@ def _read_machine(
     node = session.nodes[machine.name]
     survey = report.machines[machine.name]
     system = read_system_facts(node, job)
+    parts = chosen_parts(session.description, machine.role)
+    if machine.name in session.complete_nodes:
+        entries = system.completed_entries.union(parts, map(disk_completion_entry, machine.disks))
+        system = replace(system, completed_entries=entries)
     return SetupMachineFacts(
         description=machine,
-        chosen_parts=chosen_parts(session.description, machine.role),
+        chosen_parts=parts,
         address=survey.address,
         storage_address=survey.storage_address or survey.address,
         system=system,

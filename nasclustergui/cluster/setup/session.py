@@ -2,6 +2,7 @@
 
 from collections.abc import Collection
 from dataclasses import dataclass
+from pathlib import Path
 
 from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.cluster.setup.description_file import write_description
@@ -20,6 +21,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.execution.checks import BaseDriver, CheckTable
+from nasclustergui.execution.guard import ClusterLockGuard
 from nasclustergui.local import profiles
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.paths import description_file
@@ -37,16 +39,29 @@ class SetupSession(Session):
     Attributes:
         description: The description, with the current roles of the nodes that are already in the cluster.
         existing_profile: The cluster's profile as it was stored before, or None for a new cluster.
+        complete_nodes: The nodes that count as having all that is described, whatever a setup has recorded on them.
+        joins_ceph: Whether new machines get access to Ceph although their disks become bricks.
     """
 
-    def __init__(self, description: ClusterDescription, credentials: Credentials | None = None) -> None:
+    complete_nodes: frozenset[str] = frozenset()
+    joins_ceph = False
+
+    def __init__(
+        self,
+        description: ClusterDescription,
+        credentials: Credentials | None = None,
+        *,
+        file: Path | None = None,
+        cluster_lock: ClusterLockGuard | None = None,
+    ) -> None:
         """Raises NameTaken if the name belongs to another cluster, and InvalidInput if its profile is unreadable."""
-        file = find_profile_file(description.name)
+        file = file or find_profile_file(description.name)
         existing = profiles.load_profile(file) if file else None
         self.existing_profile = existing
         self.description = with_current_roles(description, existing) if existing else description
         profile = profile_from_description(self.description, existing)
-        super().__init__(merge_profiles(existing, profile) if existing else profile, credentials)
+        merged = merge_profiles(existing, profile) if existing else profile
+        super().__init__(merged, credentials, cluster_lock=cluster_lock)
         self.file = file
         self.drivers.builtin[PROFILE_DRIVER] = ProfileMergeDriver(self)
         self.machine_locks = MachineLocks(self.user)
@@ -90,7 +105,7 @@ class ProfileMergeDriver(BaseDriver):
         self._session = session
 
     def run(self, node: str, command: Command, job: Job) -> Result:
-        self._session.file = save_merged_profile(parse_profile(command.stdin.decode(), source=""))
+        self._session.file = save_merged_profile(parse_profile(command.stdin.decode(), source=""), self._session.file)
         return Result(0, _("Saved as {file}.").format(file=self._session.file))
 
     def check_source(self) -> Session:

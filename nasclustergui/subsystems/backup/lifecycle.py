@@ -1,16 +1,20 @@
-"""Take a leaving node out of its backup jobs. A joining node runs none until a job names it."""
+"""Take a leaving node out of its backup jobs, and give an added node those that all other nodes run."""
 
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.backup import steps
+from nasclustergui.subsystems.backup.commands import JobCredentials
 from nasclustergui.subsystems.backup.manager import BackupManager
-from nasclustergui.subsystems.backup.model import BackupJob, BackupNode, BackupState
+from nasclustergui.subsystems.backup.model import BackupJob, BackupNode, BackupState, JobNode, JobStatus, TargetKind
 from nasclustergui.subsystems.backup.texts import new_nodes_text
+from nasclustergui.subsystems.backup.validation import job_node
 
 
 def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job: Job) -> LifecycleSteps:
@@ -38,6 +42,34 @@ def _not_in_job(state: BackupState, job: BackupJob, joining: str) -> Consequence
         return Consequence(Severity.INFO, title, advice)
     price = _("While it holds a failover volume, each backup moves that away first and disconnects the clients.")
     return Consequence(Severity.WARN, title, f"{price} {advice}")
+
+
+def jobs_for_new_member(state: BackupState, name: str) -> list[JobStatus]:
+    """Return the jobs that all other nodes run. An administrator who has left out a node decides about this one too."""
+    others = {node.name for node in state.nodes if node.can_run_jobs and node.name != name}
+    jobs = (status for status in state.jobs if status.ready_nodes and status.job.target.kind is not TargetKind.DISK)
+    return [status for status in jobs if others <= set(status.job.node_names)]
+
+
+def new_member_steps(state: BackupState, name: str, credentials: Mapping[str, JobCredentials]) -> Iterator[Step]:
+    """Yield the steps that add the node to the jobs, whose credentials are given by name. Raises NasError.
+
+    If the state lacks the node, they are a preview. The node gets each job first, so that the newest copy is complete.
+    """
+    known = state.node(name)
+    node = known or BackupNode(name, missing_programs=("restic",))
+    jobs = [state.require_job(job_name).job for job_name in credentials]
+    if packages := dict.fromkeys(package for job in jobs for package in steps.missing_packages(node, job)):
+        yield install_step(name, tuple(packages))
+    yield from steps.missing_runner_steps(node)
+    for job in jobs:
+        others = tuple(member for member in job.nodes if member.name != name)
+        member = job_node(state, job, name) if known else JobNode(name)
+        extended = replace(job, nodes=(*others, member), revision=job.revision + 1)
+        yield from steps.settings_steps(node, extended, credentials[job.name])
+        yield from steps.timer_steps(node, extended)
+        yield steps.commit_step(name, job.name)
+        yield from (steps.job_file_step(other.name, extended) for other in others)
 
 
 def leave_steps(state: BackupState, leaving: str) -> LifecycleSteps:

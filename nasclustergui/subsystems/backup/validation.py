@@ -134,7 +134,7 @@ def validated_job(state: BackupState, job: BackupJob, credentials: JobCredential
     outermost = (source for source in distinct if sum(other.contains(source) for other in distinct) == 1)
     return replace(
         job,
-        nodes=tuple(_job_node(state, job, name) for name in job.node_names),
+        nodes=tuple(job_node(state, job, name) for name in job.node_names),
         sources=tuple(sorted(outermost, key=lambda source: source.location)),
     )
 
@@ -164,7 +164,7 @@ def _pattern_hint(pattern: str, *, is_first: bool) -> str:
     return ""
 
 
-def _job_node(state: BackupState, job: BackupJob, name: str) -> JobNode:
+def job_node(state: BackupState, job: BackupJob, name: str) -> JobNode:
     node = state.node(name)
     if node is None:
         raise InvalidInput(_("There is no node {name} in the profile.").format(name=name), field="nodes")

@@ -16,8 +16,11 @@ from nasclustergui.subsystems.ceph.gateways.daemons import managed_gateways
 from nasclustergui.subsystems.ceph.gateways.read import read_gateway_state
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState, DaemonKind, Osd
+from nasclustergui.subsystems.ceph.node_removal.disks import refill_steps
+from nasclustergui.subsystems.ceph.node_removal.plans import removal_steps
+from nasclustergui.subsystems.ceph.node_removal.read import read_removal_facts
 from nasclustergui.subsystems.ceph.safeguards.plans import naming_advice
-from nasclustergui.subsystems.ceph.safeguards.port_filter import cluster_filter
+from nasclustergui.subsystems.ceph.safeguards.port_filter import cluster_filter, guarded_hosts
 
 
 def lifecycle_steps(state: CephState, node: str, event: LifecycleEvent) -> LifecycleSteps:
@@ -26,28 +29,40 @@ def lifecycle_steps(state: CephState, node: str, event: LifecycleEvent) -> Lifec
     if event == LifecycleEvent.DRAIN:
         return _drain(state, node, osds)
     if event == LifecycleEvent.UNDRAIN:
-        return LifecycleSteps(tuple(_undrain_step(state, osd) for osd in osds if "noout" in osd.flags))
-    if event == LifecycleEvent.LEAVE and (daemons := _daemons_on(state, node)):
+        flags = (_undrain_step(state, osd) for osd in osds if "noout" in osd.flags)
+        return LifecycleSteps((*refill_steps(state, node), *flags))
+    if event == LifecycleEvent.LEAVE and (daemons := _immovable_daemons_on(state, node)):
         return _refuse_removal(node, daemons)
-    if event == LifecycleEvent.LEAVE and cluster_filter(state):
+    if event == LifecycleEvent.LEAVE and cluster_filter(state) and node not in state.profile.nodes:
         title = _("{node} can no longer connect to Ceph").format(node=node)
         return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, naming_advice()),))
     return LifecycleSteps()
 
 
 def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job: Job) -> LifecycleSteps:
-    """Refuse to remove the node of a stopped gateway, which only the record of the S3 setup still names."""
+    """Move a leaving node's data, monitor and manager. A stopped gateway is known only to the S3 setup's record."""
     if event != LifecycleEvent.LEAVE:
         return LifecycleSteps()
     with closing(CephManager(cluster)) as manager:
         gateways = managed_gateways(read_gateway_state(manager, job))
-    stopped = [gateway.full_name for gateway in gateways if gateway.node == node and not gateway.is_listed]
-    return _refuse_removal(node, stopped) if stopped else LifecycleSteps()
+        if stopped := [gateway.full_name for gateway in gateways if gateway.node == node and not gateway.is_listed]:
+            return _refuse_removal(node, stopped)
+        state = manager.read_once(job)
+        if not _can_move_daemons(state, node):
+            return LifecycleSteps()
+        return removal_steps(read_removal_facts(manager, state, node, job))
 
 
-def _daemons_on(state: CephState, node: str) -> list[str]:
-    names = [osd.name for osd in state.osds if osd.node == node]
-    names += (f"mon.{monitor.name}" for monitor in state.monitors if monitor.node == node)
+def _can_move_daemons(state: CephState, node: str) -> bool:
+    """Only in a cluster that the application has set up, and on a node that it has set up for Ceph."""
+    return node in state.profile.nodes and any(host.node != node for host in guarded_hosts(state.hosts))
+
+
+def _immovable_daemons_on(state: CephState, node: str) -> list[str]:
+    names: list[str] = []
+    if not _can_move_daemons(state, node):
+        names += (osd.name for osd in state.osds if osd.node == node)
+        names += (f"mon.{monitor.name}" for monitor in state.monitors if monitor.node == node)
     services = (daemon for daemon in state.daemons if daemon.kind is not DaemonKind.MANAGER)
     names += dict.fromkeys(daemon.full_name for daemon in services if daemon.node == node and daemon.status != "laggy")
     return names

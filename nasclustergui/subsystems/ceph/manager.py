@@ -40,6 +40,7 @@ _CHECK_MODULES = (
     "images.checks",
     "manager_modules.checks",
     "metrics.checks",
+    "node_removal.checks",
     "osds.checks",
     "pools.checks",
 )

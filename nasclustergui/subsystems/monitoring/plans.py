@@ -266,7 +266,7 @@ def lifecycle_steps(state: MonitoringState, node: str, event: LifecycleEvent) ->
 
 
 def _leave_steps(state: MonitoringState, leaving: MonitoringNode, alerting_nodes: Sequence[str]) -> LifecycleSteps:
-    """If the node sends the alerts, its standby or else the first other node takes over."""
+    """If the node sends the alerts, its standby or else the first other node takes over. A pair stays a pair."""
     node = leaving.node
     steps = [] if leaving.unreachable else list(removal_steps(leaving, Risk.CAUTION))
     steps += allowlist_steps(state, managed_nodes(state), current_allowed_sources(state), leaving_node=node)
@@ -275,18 +275,28 @@ def _leave_steps(state: MonitoringState, leaving: MonitoringNode, alerting_nodes
         return LifecycleSteps((*federation_steps(state, alerting_nodes, members), *steps))
     has_standby = len(alerting_nodes) > 1
     is_central = _("{node} runs the central Prometheus server").format(node=node)
-    for successor in find_alerting_nodes(state) if has_standby else state.nodes:
-        if successor.node in members and not (successor.unreachable or is_unmanaged(successor.component(ALERTMANAGER))):
-            alone = (successor.node,)
-            takeover = list(member_steps(state, successor, alone))
-            takeover += [step for step in federation_steps(state, alone, members) if step.node != node]
-            text = _("{node} takes over the rules and receivers. Each node keeps only its own earlier metrics.")
-            warning = Consequence(WARN, is_central, text.format(node=successor.node))
-            if has_standby:
-                warning = replace(standby.standby_consequence(alone), severity=WARN)
-            return LifecycleSteps((*takeover, *steps), (warning,))
-    text = _("Afterwards, set up Prometheus again with another central node.")
-    return LifecycleSteps(tuple(steps), (Consequence(WARN, is_central, text),))
+    candidates = [
+        other
+        for other in state.nodes
+        if other.node in members and not (other.unreachable or is_unmanaged(other.component(ALERTMANAGER)))
+    ]
+    candidates.sort(key=lambda other: other.node not in alerting_nodes)
+    if not candidates or (has_standby and candidates[0].node not in alerting_nodes):
+        text = _("Afterwards, set up Prometheus again with another central node.")
+        return LifecycleSteps(tuple(steps), (Consequence(WARN, is_central, text),))
+    successors = candidates[: len(alerting_nodes)]
+    names = tuple(successor.node for successor in successors)
+    takeover = [step for successor in successors for step in member_steps(state, successor, names)]
+    takeover += [step for step in federation_steps(state, names, members) if step.node != node]
+    text = _("{node} takes over the rules and receivers. Each node keeps only its own earlier metrics.")
+    consequence = Consequence(WARN, is_central, text.format(node=names[0]))
+    if has_standby:
+        consequence = replace(standby.standby_consequence(names), severity=INFO if len(names) > 1 else WARN)
+    return LifecycleSteps(
+        (*standby.with_peer_postcondition(state, names, takeover), *steps),
+        (consequence,),
+        listening_services=listening_services(state, names, members, current_allowed_sources(state)),
+    )
 
 
 def _require_usable_central_node(state: MonitoringState, central_node: str) -> None:

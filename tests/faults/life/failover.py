@@ -64,10 +64,7 @@ def replace_node(office: Office, random: Random) -> None:
 
 
 def remove_node(office: Office, random: Random) -> None:
-    """A manager cannot leave, because it has one of Ceph's monitors."""
     leaving = random.choice([member for member in office.members if member.role == "worker"])
-    for osd in office.osd_disks(leaving):
-        office.change(f"ceph osd remove {osd} --confirm=osd.{osd}")
     office.change(f"node remove {leaving.name} --confirm={leaving.name}")
     office.members.remove(leaving)
     office.lab.poweroff(leaving.machine)

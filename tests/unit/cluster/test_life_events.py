@@ -25,6 +25,8 @@ from nasclustergui.subsystem.desired import NeedCause
 from nasclustergui.subsystems.backup.lifecycle import leave_steps as backup_leave_steps
 from nasclustergui.subsystems.backup.model import BackupNode
 from nasclustergui.subsystems.backup.rebuild import _lacks_part_of, read_node_needs
+from nasclustergui.subsystems.ceph.node_removal.model import CephRemovalFacts
+from nasclustergui.subsystems.ceph.node_removal.plans import removal_steps as ceph_removal_steps
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.gluster.desired import program_needs, schedule_needs
@@ -63,6 +65,7 @@ REFUSED_REMOVALS: dict[str, Callable[[], LifecycleSteps]] = {
     "last node of a backup job": lambda: backup_leave_steps(backup_jobs.state(SOLE_JOB), "node1"),
     "unfinished import": lambda: LifecycleSteps(blockers=import_leave_blockers(share_import.facts_after().imports)),
     "Ceph": lambda: CEPH.lifecycle_steps(ceph_states.healthy(), "node1", LifecycleEvent.LEAVE),
+    "no room in Ceph": lambda: ceph_removal_steps(CephRemovalFacts("node1", ceph_states.healthy())),
     "DRBD": lambda: DRBD.lifecycle_steps(drbd_states.with_new_volume(), "node1", LifecycleEvent.LEAVE),
 }
 

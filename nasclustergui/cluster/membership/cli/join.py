@@ -69,8 +69,15 @@ def run_preflight(session: Session, options: Namespace) -> Exit:
 
 
 def add(session: Session, options: Namespace) -> Exit:
-    """Check the machine, print the results, and add it to the profile."""
+    """Check the machine, print the results, and add it to the profile. With --install, set it up as well."""
     node = _node_from_options(options, options.name)
+    if options.install:
+        from nasclustergui.cluster.membership.add.cli import install  # Imports the whole setup.
+
+        return install(session, node, options)
+    if options.disks or options.no_disks or options.password_file or options.script:
+        text = _("--disk, --no-disks, --password-file and --script need --install.")
+        raise InvalidInput(text, field="install")
     change = partial(with_node, node=node)
     validate_profile(change(session.profile))
     report = _inspect_candidate(session, node, options)

@@ -4,6 +4,7 @@ Promoting makes a worker a manager, which is a node that is an etcd member; demo
 """
 
 from argparse import Namespace
+from dataclasses import replace
 from functools import partial
 
 from nasclustergui.cluster.membership.leave.bricks import assign_destinations, suggest_destinations
@@ -57,7 +58,7 @@ def remove(session: Session, options: Namespace) -> Exit:
     """Remove a node from the cluster. If that is blocked, print all reasons rather than only the first."""
 
     def read_facts(job: Job) -> tuple[NodeRemovalFacts, list[BrickDestination]]:
-        facts = read_removal_facts(session, options.name, job)
+        facts = replace(read_removal_facts(session, options.name, job), deletes_snapshots=options.delete_snapshots)
         return facts, read_destinations(session, facts, options.to, job)
 
     facts, destinations = run_without_progress(_("Read cluster state"), read_facts)

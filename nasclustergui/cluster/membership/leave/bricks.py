@@ -41,6 +41,7 @@ from nasclustergui.subsystems.gluster.model import (
 )
 from nasclustergui.subsystems.gluster.placement import brick_on_disk
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
+from nasclustergui.subsystems.gluster.snapshots.plans.lifecycle import plan_delete_all
 from nasclustergui.subsystems.gluster.volumes import plans
 
 # a directory named after the volume may already exist, left over or used by another set
@@ -73,6 +74,10 @@ def heal_plan_parts(facts: NodeRemovalFacts, cluster: str) -> Iterator[RemovalPl
 
 def brick_plan_parts(facts: NodeRemovalFacts, selected: BrickDestinations, cluster: str) -> Iterator[RemovalPlanPart]:
     """Yield one part per brick, or one for all bricks of a distributed volume."""
+    if facts.deletes_snapshots:
+        volumes = {hosted.volume.name: hosted.volume for hosted in facts.bricks if hosted.volume.snapshot_count}
+        yield from (_snapshot_deletion_part(facts, volume, cluster) for volume in volumes.values())
+        facts = _without_snapshots(facts)
     for _name, group in groupby(facts.bricks, key=lambda hosted: hosted.volume.name):
         bricks = tuple(group)
         volume = bricks[0].volume
@@ -84,6 +89,22 @@ def brick_plan_parts(facts: NodeRemovalFacts, selected: BrickDestinations, clust
             yield _migration_part(facts, volume, bricks, selected, cluster=cluster)
         else:
             yield from (_replacement_part(facts, hosted, selected.get(hosted.brick.name), cluster) for hosted in bricks)
+
+
+def _snapshot_deletion_part(facts: NodeRemovalFacts, volume: Volume, cluster: str) -> RemovalPlanPart:
+    assert facts.snapshots is not None
+    try:
+        plan = plan_delete_all(volume.name, facts.snapshots, facts.gluster, cluster)
+    except InvalidInput as error:
+        return RemovalPlanPart(findings=(finding_from_error(error),))
+    return RemovalPlanPart(plan.steps, tuple(line for line in plan.consequences if line.severity is not Severity.OK))
+
+
+def _without_snapshots(facts: NodeRemovalFacts) -> NodeRemovalFacts:
+    bricks = tuple(replace(hosted, volume=replace(hosted.volume, snapshot_count=0)) for hosted in facts.bricks)
+    cleared = {hosted.volume.name: hosted.volume for hosted in bricks}
+    volumes = tuple(cleared.get(volume.name, volume) for volume in facts.gluster.volumes)
+    return replace(facts, bricks=bricks, gluster=replace(facts.gluster, volumes=volumes))
 
 
 def shared_disk_warnings(facts: NodeRemovalFacts, selected: BrickDestinations) -> Iterator[Consequence]:
@@ -112,7 +133,10 @@ def _volume_problem(facts: NodeRemovalFacts, volume: Volume) -> PreflightFinding
         return critical_finding(text, _("Start the volume first."))
     if volume.snapshot_count:
         text = _("Volume {volume} has snapshots that are partly stored on {node}.")
-        hint = _("Delete the snapshots first. GlusterFS does not detach a node that holds part of a snapshot.")
+        hint = _(
+            "GlusterFS does not detach a node that holds part of a snapshot. "
+            "Select “Delete the snapshots”, or add --delete-snapshots."
+        )
         return critical_finding(text.format(volume=volume.name, node=facts.node), hint)
     return None
 

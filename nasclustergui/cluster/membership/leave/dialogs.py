@@ -1,10 +1,11 @@
 """The dialogs for draining a node and for removing it, including the choice of brick destinations (Qt)."""
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from PySide6.QtCore import QSize, QTimer, Signal
-from PySide6.QtWidgets import QComboBox, QGridLayout, QLineEdit, QWidget
+from PySide6.QtWidgets import QCheckBox, QComboBox, QGridLayout, QLineEdit, QWidget
 
 from nasclustergui.cluster.membership.leave.bricks import needs_destination, required_space, suggest_destinations
 from nasclustergui.cluster.membership.leave.model import (
@@ -195,16 +196,22 @@ class RemoveNodeDialog(NodeCheckDialog):
         self.phases_label = Label("", "body", "text_secondary", wrap=True)
         self._phases_title = Label(_("Phases"), "heading")
         self._show_phases(())
-        self.lay_out_and_check(self._phases_title, self.phases_label, self.bricks)
+        self.snapshots_box = QCheckBox(_("Delete the snapshots"))
+        self.snapshots_box.setToolTip(_("The previous versions of all files in these volumes are lost."))
+        self.snapshots_box.toggled.connect(self._on_selected)
+        self.lay_out_and_check(self._phases_title, self.phases_label, self.bricks, self.snapshots_box)
+        self.snapshots_box.hide()
 
     def reset(self) -> None:
         super().reset()
         self.draft = RemovalPlanPart()
         self.bricks.setVisible(False)
+        self.snapshots_box.hide()
         self._show_phases(())
 
     def set_facts(self, facts: NodeRemovalFacts) -> None:
         self.facts = facts
+        self.snapshots_box.setVisible(facts.snapshots is not None)
         self.bricks.show_bricks(facts, suggest_destinations(facts) | self._previous_selection(facts))
         self._on_selected()
 
@@ -219,6 +226,7 @@ class RemoveNodeDialog(NodeCheckDialog):
     def _on_selected(self) -> None:
         if self.facts is None:
             return
+        self.facts = replace(self.facts, deletes_snapshots=self.snapshots_box.isChecked())
         selected = self.bricks.selection()
         self.draft = draft_removal(self.facts, selected, self._profile)
         self._show_phases(tuple(removal_phases(self.facts, selected)))

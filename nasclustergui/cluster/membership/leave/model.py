@@ -16,6 +16,7 @@ from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickStorageState
 from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, PeerState, Volume
+from nasclustergui.subsystems.gluster.snapshots.model import SnapshotInventory
 
 
 @dataclass(frozen=True)
@@ -56,6 +57,22 @@ class HostedBrick:
 
 
 @dataclass(frozen=True)
+class EtcdSuccession:
+    """The worker that takes a leaving manager's place in etcd.
+
+    Attributes:
+        steps: Its promotion. There are none if an `obstacle` prevents it.
+        heartbeat_nodes: The remaining nodes whose heartbeat gets the new list of members.
+    """
+
+    node: str
+    steps: tuple[Step, ...] = ()
+    client_url: str = ""
+    heartbeat_nodes: tuple[str, ...] = ()
+    obstacle: str = ""
+
+
+@dataclass(frozen=True)
 class NodeRemovalFacts:
     """The facts about a node that is being removed.
 
@@ -70,6 +87,9 @@ class NodeRemovalFacts:
         user: The administrator to name in the drain record.
         has_dedicated_etcd_user: Whether its heartbeat has a dedicated etcd user.
         lifecycle_steps: What subsystems other than GlusterFS and etcd add to the removal.
+        succession: None if etcd needs no further member, or no node could become one.
+        snapshots: Those of all volumes, if one with a brick on the node has any.
+        deletes_snapshots: Whether the user gives up those that keep the node in the pool.
     """
 
     join_facts: JoinFacts
@@ -82,6 +102,9 @@ class NodeRemovalFacts:
     user: str = ""
     has_dedicated_etcd_user: bool = False
     lifecycle_steps: LifecycleSteps = field(default_factory=LifecycleSteps)
+    succession: EtcdSuccession | None = None
+    snapshots: SnapshotInventory | None = None
+    deletes_snapshots: bool = False
 
     @property
     def node(self) -> str:

@@ -76,8 +76,7 @@ def plan_remove_node(facts: NodeRemovalFacts, selected: BrickDestinations, profi
         steps=removal.steps,
         consequences=removal.consequences,
         undo_text=_(
-            "Until the node has left the pool, undrain it to keep it, without the bricks that were already "
-            "moved. After that, add it again as an empty node."
+            "While its data is being moved, undrain the node to keep it. After that, add it again as an empty node."
         ),
         confirmation_name=facts.node,
         locked_resources=tuple(_touched_resources(facts, selected, removal.steps)),
@@ -86,6 +85,7 @@ def plan_remove_node(facts: NodeRemovalFacts, selected: BrickDestinations, profi
             "Use “Remove from cluster…” to resume, or “Undrain…” to keep the node."
         ),
         icon="circle-minus",
+        listening_services=facts.lifecycle_steps.listening_services,
     )
 
 
@@ -93,6 +93,8 @@ def _touched_resources(facts: NodeRemovalFacts, selected: BrickDestinations, ste
     """Yield the affected resources: the node, the peers, the destinations, and each volume that is moved or healed."""
     yield from membership_resource_paths(facts.node, steps)
     yield PEERS_RESOURCE
+    if facts.lifecycle_steps.data_steps:
+        yield "ceph/osds"
     yield from brick_resources(destination.spec for destination in selected.values() if destination is not None)
     if facts.etcd_demotion is not None and facts.etcd_demotion.member is not None:
         yield MEMBERS_RESOURCE
@@ -106,9 +108,11 @@ def _touched_resources(facts: NodeRemovalFacts, selected: BrickDestinations, ste
 def _removal_parts(facts: NodeRemovalFacts, selected: BrickDestinations, profile: Profile) -> Iterator[RemovalPlanPart]:
     yield RemovalPlanPart(findings=tuple(_obstacles(facts, profile)))
     yield _drain_part(facts)
-    yield RemovalPlanPart(facts.lifecycle_steps.steps, facts.lifecycle_steps.consequences)
     yield from heal_plan_parts(facts, profile.name)
     yield from brick_plan_parts(facts, selected, profile.name)
+    lifecycle = facts.lifecycle_steps
+    yield RemovalPlanPart((*lifecycle.data_steps, *lifecycle.steps), lifecycle.consequences)
+    yield _promotion_part(facts)
     yield _demotion_part(facts, profile)
     yield _detach_part(facts, profile)
     yield RemovalPlanPart(consequences=(*shared_disk_warnings(facts, selected), *_leftover_consequences(facts)))
@@ -145,11 +149,27 @@ def _drain_part(facts: NodeRemovalFacts) -> RemovalPlanPart:
     return RemovalPlanPart((drain_steps.drain_step(drain, facts.store),), (consequence,))
 
 
+def _promotion_part(facts: NodeRemovalFacts) -> RemovalPlanPart:
+    succession = facts.succession
+    if succession is None:
+        return RemovalPlanPart()
+    if succession.obstacle:
+        title = _("Promote {node} to manager afterwards, because this plan cannot").format(node=succession.node)
+        return RemovalPlanPart(consequences=(Consequence(Severity.WARN, title, succession.obstacle),))
+    title = _("{node} becomes a manager and etcd member instead of {other}")
+    consequence = Consequence(Severity.INFO, title.format(node=succession.node, other=facts.node))
+    return RemovalPlanPart(succession.steps, (consequence,))
+
+
 def _demotion_part(facts: NodeRemovalFacts, profile: Profile) -> RemovalPlanPart:
     """Remove the node's etcd member, or what is left of it."""
     demotion = facts.etcd_demotion
     if demotion is None or (demotion.member is None and not demotion.has_leftover_etcd):
         return RemovalPlanPart(tuple(_stale_endpoint_steps(facts, profile)))
+    if (succession := facts.succession) and succession.steps:
+        name = succession.node
+        successor = Member(id=0, name=name, node=name, client_urls=(succession.client_url,), healthy=True)
+        demotion = replace(demotion, successor=successor, heartbeat_dependent_nodes=succession.heartbeat_nodes)
     try:
         plan = plan_demote(demotion, profile)
     except InvalidInput as error:
@@ -192,7 +212,7 @@ def _detach_part(facts: NodeRemovalFacts, profile: Profile) -> RemovalPlanPart:
     cleanup_steps = [step for step in _store_cleanup_steps(facts) if step not in steps]
     # the last step removes the node from the profile, and must stay last
     return RemovalPlanPart(
-        (*force_detach_steps, *steps[:-1], *cleanup_steps, steps[-1]),
+        (*force_detach_steps, *steps[:-1], *cleanup_steps, *facts.lifecycle_steps.final_steps, steps[-1]),
         consequences,
     )
 
@@ -266,6 +286,12 @@ def removal_phases(facts: NodeRemovalFacts, selected: BrickDestinations) -> Iter
     if emptied:
         text = ngettext("Migrate the files from {n} brick", "Migrate the files from {n} bricks", len(emptied))
         yield text.format(n=format_count(len(emptied)))
+    if facts.lifecycle_steps.data_steps:
+        yield _("Move the data of {node} to the other nodes").format(node=node)
+    if facts.lifecycle_steps.steps:
+        yield _("Hand its services over to the other nodes")
+    if facts.succession is not None and facts.succession.steps:
+        yield _("Promote {node} to manager").format(node=facts.succession.node)
     demotion = facts.etcd_demotion
     if demotion is not None and demotion.member is not None:
         yield _("Remove the etcd member {node}").format(node=node)

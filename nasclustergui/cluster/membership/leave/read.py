@@ -9,6 +9,7 @@ from typing import Any
 from nasclustergui.cluster.membership.join.preflight import inspect_node, inspection_failure, require_profile_node
 from nasclustergui.cluster.membership.leave.bricks import candidate_paths, destinations_for, eligible_disks
 from nasclustergui.cluster.membership.leave.model import BrickDestination, DrainFacts, HostedBrick, NodeRemovalFacts
+from nasclustergui.cluster.membership.leave.succession import read_succession
 from nasclustergui.cluster.membership.lifecycle_steps import read_drain_renewal_steps, read_lifecycle_steps
 from nasclustergui.cluster.power.ups.desired import ups_leave_steps
 from nasclustergui.core.command import Command
@@ -35,6 +36,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.read import diagnose_bric
 from nasclustergui.subsystems.gluster.disk_replacement.storage import inspect_paths
 from nasclustergui.subsystems.gluster.geo_replication.brick_changes import has_started_session
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, PeerState, Volume
+from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 
 LIST_MOUNTS = Command(("sh", "-c", "grep ' fuse.glusterfs ' /proc/mounts || true"), timeout=8.0)
@@ -122,8 +124,12 @@ def _is_mounted_from(mounts: str, hosts: frozenset[str]) -> bool:
 
 
 def read_leave_steps(session: Session, node: str, job: Job) -> LifecycleSteps:
+    from nasclustergui.cluster.membership.leave import failover_pool, setup_traces  # Slow to import
+
     ups = ups_leave_steps(read_nut_states([session.nodes[name] for name in session.nodes], job), node)
-    return concatenate_steps([read_lifecycle_steps(session, node, LifecycleEvent.LEAVE, job), ups])
+    subsystems = read_lifecycle_steps(session, node, LifecycleEvent.LEAVE, job)
+    pool = failover_pool.read_pool_steps(session, node, job) if subsystems.data_steps else LifecycleSteps()
+    return concatenate_steps([pool, subsystems, ups, setup_traces.read_setup_reversal(session, node, job)])
 
 
 def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFacts:
@@ -171,7 +177,12 @@ def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFact
         has_dedicated_etcd_user=own_user,
         lifecycle_steps=results["lifecycle"],
     )
-    return replace(facts, bricks=_read_hosted_bricks(session, facts, eligible, job))
+    if demotion is not None and not facts.lifecycle_steps.blockers:
+        facts = replace(facts, succession=read_succession(session, demotion, drains, job))
+    bricks = _read_hosted_bricks(session, facts, eligible, job)
+    if any(hosted.volume.snapshot_count for hosted in bricks):
+        facts = replace(facts, snapshots=read_inventory(session.require_manager(GLUSTER).pool, job))
+    return replace(facts, bricks=bricks)
 
 
 def _through_other_node(state: GlusterState, node: str) -> GlusterState:

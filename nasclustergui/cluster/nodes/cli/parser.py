@@ -193,10 +193,11 @@ def _add_join_commands(commands: CommandGroup) -> None:
     preflight.add_argument("host", metavar="HOST", help=_("the machine's address, or a node of the profile"))
     preflight.add_argument("--name", default="", help=_("the name for the node (default: its host name)"))
     _add_machine_options(preflight)
-    add = commands.add_command("add", _("check a machine and add it to the profile"), "cluster.membership.cli.join:add")
+    add_help = _("add a machine to the profile or, with --install, to the whole cluster")
+    add = commands.add_command("add", add_help, "cluster.membership.cli.join:add", runs_plan=True)
     add.add_argument("name", metavar="NAME", help=_("the name for the node"))
     add.add_argument("host", metavar="HOST", help=_("the machine's address"))
-    add.add_argument("--dry-run", action="store_true", help=_("only run the checks"))
+    _add_installation_options(add)
     add.add_argument("--unchecked", action="store_true", help=_("add the machine even if it cannot be checked"))
     _add_machine_options(add)
     join_help = _("join a node of the profile to the cluster, or complete its join")
@@ -227,6 +228,17 @@ def _add_join_commands(commands: CommandGroup) -> None:
             runs_plan=True,
         )
     )
+
+
+def _add_installation_options(parser: argparse.ArgumentParser) -> None:
+    install = _("give the freshly installed machine what the other nodes have: packages, services and shares")
+    parser.add_argument("--install", action="store_true", help=install)
+    disks = parser.add_mutually_exclusive_group()
+    disk = _("format only this blank disk; may be repeated (default: all blank disks)")
+    disks.add_argument("--disk", dest="disks", action="append", default=[], metavar="DISK", help=disk)
+    disks.add_argument("--no-disks", action="store_true", help=_("format no disk"))
+    password = _("read the SSH and sudo password from this file, or from standard input for -")
+    parser.add_argument("--password-file", metavar="FILE", default="", help=password)
 
 
 def _add_machine_options(parser: argparse.ArgumentParser) -> None:
@@ -346,3 +358,5 @@ def _add_leave_commands(commands: CommandGroup) -> None:
     )
     destination_help = _("the destination of a brick, given once per brick in order (default: selected automatically)")
     remove.add_argument("--to", metavar="NODE:/PATH", action="append", default=[], help=destination_help)
+    snapshots_help = _("delete the snapshots of the GlusterFS volumes that have a brick on the node")
+    remove.add_argument("--delete-snapshots", action="store_true", help=snapshots_help)

@@ -23,7 +23,7 @@ from nasclustergui.subsystems.balancer.vrrp_plans import plan_set_vip, read_vip_
 FRONTEND_PORT = 80
 BACKEND_PORT, _WEB_UI = PRESETS["web"]
 _API = PRESETS["api"][1]
-_VIRTUAL_IP_NAME = "cluster"
+VIRTUAL_IP_NAME = "cluster"
 _WRITE_FIRST_CONFIG = with_replace_file(load_script("setup", "first_haproxy_config.sh"))
 
 
@@ -49,9 +49,9 @@ def balancer_steps(facts: SetupFacts) -> LifecycleSteps:
 def _virtual_ip_steps(state: BalancerState, address: str, nodes: Sequence[str]) -> tuple[Step, ...]:
     existing = next((vip for vip in state.virtual_ips if strip_prefix_length(address) in vip.ips), None)
     if existing is None:
-        existing = next((vip for vip in state.virtual_ips if vip.name == _VIRTUAL_IP_NAME), None)
+        existing = next((vip for vip in state.virtual_ips if vip.name == VIRTUAL_IP_NAME), None)
     if existing is None:
-        spec = VirtualIpSpec(_VIRTUAL_IP_NAME, address, free_router_id(state), nodes=())
+        spec = VirtualIpSpec(VIRTUAL_IP_NAME, address, free_router_id(state), nodes=())
     else:
         spec = read_vip_spec(state, existing.name)
     missing = [node for node in nodes if node not in spec.nodes]

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from nasclustergui.cluster.setup.model import SetupFacts, SetupMachineFacts, SetupPart
+from nasclustergui.cluster.setup.osd_disks import expected_osd
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
@@ -15,6 +16,8 @@ from nasclustergui.subsystems.ceph.osds.disk_plans import plan_add_osds
 from nasclustergui.subsystems.ceph.osds.plans import data_movement_notice
 from nasclustergui.subsystems.ceph.setup.model import CephSetupFacts
 from nasclustergui.subsystems.ceph.setup.steps import ceph_setup_steps, planned_fsid
+from nasclustergui.subsystems.share.holders.facts import PoolFacts
+from nasclustergui.subsystems.share.holders.pool_settings import pool_setting_steps
 
 
 def ceph_steps(facts: SetupFacts) -> LifecycleSteps:
@@ -33,8 +36,24 @@ def ceph_steps(facts: SetupFacts) -> LifecycleSteps:
     selected = [machine.name for machine in machines]
     daemons = ceph_setup_steps(profile, ceph, selected)
     osds = _osd_steps(facts, CephState(fsid=planned_fsid(profile, ceph, selected)))
-    consequences = (*(daemons.consequences if daemons.steps else ()), *osds.consequences)
-    return LifecycleSteps((*daemons.steps, *osds.steps), consequences)
+    settings = _pool_steps(facts)
+    consequences = (*(daemons.consequences if daemons.steps else ()), *osds.consequences, *settings.consequences)
+    return LifecycleSteps((*daemons.steps, *osds.steps, *settings.steps), consequences)
+
+
+def _pool_steps(facts: SetupFacts) -> LifecycleSteps:
+    """Adapt the settings of existing volumes to the further disks. A new volume brings its own."""
+    if not (facts.has_failover_volume and facts.ceph_pool.has_pool):
+        return LifecycleSteps()
+    return pool_setting_steps(expected_pool(facts), facts.machines_needing_ceph[0].name)
+
+
+def expected_pool(facts: SetupFacts) -> PoolFacts:
+    """Return Ceph as it is once the described disks have their OSDs."""
+    machines = facts.machines_needing_ceph
+    return facts.ceph_pool.with_disks(
+        expected_osd(machine.name, device) for machine in machines for device in new_osd_devices(facts, machine)
+    )
 
 
 def new_osd_devices(facts: SetupFacts, machine: SetupMachineFacts) -> Iterator[SurveyedDevice]:
@@ -51,7 +70,7 @@ def new_osd_devices(facts: SetupFacts, machine: SetupMachineFacts) -> Iterator[S
 
 
 def _osd_steps(facts: SetupFacts, state: CephState) -> LifecycleSteps:
-    machines = facts.machines_needing_ceph
+    machines = () if facts.description.uses_gluster else facts.machines_needing_ceph
     disks = {machine.name: [device.path for device in new_osd_devices(facts, machine)] for machine in machines}
     if not any(disks.values()):
         return LifecycleSteps()

@@ -4,8 +4,7 @@ from dataclasses import replace
 
 from nasclustergui.cluster.setup.description import FailoverVolumeDescription
 from nasclustergui.cluster.setup.model import SetupFacts, SetupPart
-from nasclustergui.cluster.setup.osd_disks import expected_osd
-from nasclustergui.cluster.setup.steps.ceph import new_osd_devices
+from nasclustergui.cluster.setup.steps.ceph import expected_pool
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystem import LifecycleSteps
@@ -41,7 +40,7 @@ def failover_steps(facts: SetupFacts) -> LifecycleSteps:
     volume = facts.description.failover_volume
     if volume is None or facts.smb is None:
         return LifecycleSteps()
-    smb = _expected_nodes(facts, facts.smb)
+    smb = with_expected_holders(facts, facts.smb)
     spec = SmbClusterSpec(nodes=tuple(machine.name for machine in facts.machines_needing(SetupPart.FAILOVER_VOLUME)))
     if not smb.ctdb_members:
         spec = replace(spec, name=facts.description.services.server_name.upper())
@@ -54,9 +53,10 @@ def failover_steps(facts: SetupFacts) -> LifecycleSteps:
     return smb_setup_steps(smb, spec)
 
 
-def _expected_nodes(facts: SetupFacts, smb: SmbSetupFacts) -> SmbSetupFacts:
+def with_expected_holders(facts: SetupFacts, smb: SmbSetupFacts) -> SmbSetupFacts:
+    """Predict the machines as they are once they have the packages and Ceph's keyring."""
     nodes = dict(smb.nodes)
-    for machine in facts.machines_needing(SetupPart.FAILOVER_VOLUME):
+    for machine in facts.machines_needing_ceph:
         node = nodes.get(machine.name)
         if node is not None and not node.is_ctdb_member:
             installed = {**dict.fromkeys(PACKAGES, ""), **node.packages.installed}
@@ -72,12 +72,7 @@ def _expected_nodes(facts: SetupFacts, smb: SmbSetupFacts) -> SmbSetupFacts:
 def _creation_steps(
     facts: SetupFacts, volume: FailoverVolumeDescription, smb: SmbSetupFacts, cluster: SmbClusterSpec
 ) -> LifecycleSteps:
-    new_osds = (
-        expected_osd(machine.name, device)
-        for machine in facts.machines_needing_ceph
-        for device in new_osd_devices(facts, machine)
-    )
-    pool = facts.ceph_pool.with_disks(new_osds)
+    pool = expected_pool(facts)
     default_size = pool.image_sizes.get(volume.name) or max(pool.room_for(volume.name), MIN_SIZE)
     spec = FailoverVolumeSpec(
         volume.name,

@@ -36,6 +36,7 @@ def port_rules(facts: SetupFacts, machine: SetupMachineFacts) -> Iterator[PortRu
         (SetupPart.VIRTUAL_IP, _FRONTEND, machine.is_manager),
         (SetupPart.VIRTUAL_IP, _BACKEND, True),
         (SetupPart.FAILOVER_VOLUME, catalog.CEPH, machine.is_storage),
+        (SetupPart.SMB, catalog.CEPH, machine.is_storage and facts.joins_ceph),
         (SetupPart.SWARM, catalog.DOCKER, True),
         (SetupPart.PROMETHEUS, catalog.PROMETHEUS, True),
         (SetupPart.LOGS, catalog.RSYSLOG, machine.name == log_collector(facts)),

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from nasclustergui.cluster.setup.model import SetupFacts, SetupPart
+from nasclustergui.cluster.setup.steps.failover_volume import with_expected_holders
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, VolumeFacts
 from nasclustergui.subsystems.share.setup.plans import smb_setup_steps
@@ -16,7 +17,7 @@ def smb_steps(facts: SetupFacts) -> LifecycleSteps:
     volumes = dict(facts.smb.volumes)
     if facts.needs_first_volume:
         volumes[services.volume] = VolumeFacts()
-    nodes = dict(facts.smb.nodes)
+    nodes = dict(with_expected_holders(facts, facts.smb).nodes)
     pending = facts.machines_needing(SetupPart.SMB)
     for machine in pending:
         if machine.name in nodes and not nodes[machine.name].is_ctdb_member:

@@ -145,21 +145,13 @@ def plan_remove_osd(state: CephState, name: str, cluster: str) -> Plan:
     ).with_postconditions(verified_by_task_waiter(_("{osd} is safe to destroy").format(osd=osd.name)))
     if osd.is_up:
         drain = with_preconditions(drain, OsdOnNode(osd.id, osd.uuid, osd.node))
-    # Without --force, Ceph itself checks once more that no data depends on the OSD.
-    purge = ceph_step(
-        state, _("Purge {osd}").format(osd=osd.name), ("osd", "purge", str(osd.id)), risk=Risk.DESTRUCTIVE
-    )
-    purge = with_preconditions(purge, is_safe).with_postconditions(
-        OsdAbsent(osd.id, osd.uuid, osd.node).as_postcondition(_("{name} no longer exists").format(name=osd.name))
-    )
     consequences = [
         data_movement_notice(state),
         Consequence(Severity.INFO, _("The disk is not erased"), _("To reuse it, wipe it on the node's Disks tab.")),
     ]
-    if osd.is_up or any(host.node == osd.node and not host.error for host in state.hosts):
-        steps = [drain, _stop_step(osd), purge, _release_step(osd)]
-    else:
-        steps = [drain, purge]
+    is_reachable = osd.is_up or any(host.node == osd.node and not host.error for host in state.hosts)
+    steps = [drain, *emptied_osd_steps(state, osd, is_reachable=is_reachable)]
+    if not is_reachable:
         consequences.insert(0, _remaining_files_warning(osd))
     return Plan(
         title=_("Remove {osd}").format(osd=osd.name),
@@ -172,6 +164,18 @@ def plan_remove_osd(state: CephState, name: str, cluster: str) -> Plan:
         locked_resources=("ceph/osds",),
         icon="trash-2",
     )
+
+
+def emptied_osd_steps(state: CephState, osd: Osd, *, is_reachable: bool) -> list[Step]:
+    """Return the steps that stop and purge an OSD which is out. `is_reachable` refers to its node."""
+    # Without --force, Ceph itself checks once more that no data depends on the OSD.
+    purge = ceph_step(
+        state, _("Purge {osd}").format(osd=osd.name), ("osd", "purge", str(osd.id)), risk=Risk.DESTRUCTIVE
+    )
+    purge = with_preconditions(purge, OsdSafeToDestroy(osd.id, osd.uuid, osd.node)).with_postconditions(
+        OsdAbsent(osd.id, osd.uuid, osd.node).as_postcondition(_("{name} no longer exists").format(name=osd.name))
+    )
+    return [_stop_step(osd), purge, _release_step(osd)] if is_reachable else [purge]
 
 
 def _remaining_files_warning(osd: Osd) -> Consequence:

@@ -29,7 +29,7 @@ from nasclustergui.subsystems.ceph.safeguards.port_filter import (
 )
 from nasclustergui.subsystems.ceph.safeguards.steps import port_filter_steps
 from nasclustergui.subsystems.ceph.setup.model import CONFIGURATION_FILE
-from nasclustergui.subsystems.ceph.setup.steps import daemon_step, monitor_is_in_quorum
+from nasclustergui.subsystems.ceph.setup.steps import daemon_step, monitor_addresses, monitor_is_in_quorum
 from nasclustergui.subsystems.ceph.steps import ceph_step
 
 _TIMEOUT = 300.0
@@ -144,21 +144,31 @@ def _monitor_steps(facts: CephRebuildFacts, target: RebuildTarget) -> Iterator[S
         if not (monitor.in_quorum and f"ceph-mon@{monitor.name}" in facts.active_units)
     ]
     if not monitors and replaced:
-        address = target.closest_address(replaced[0].address)
-        host = f"[{address}]" if ":" in address else address
-        new_addresses = f"[v2:{host}:3300,v1:{host}:6789]"
+        new_addresses = monitor_addresses(target.closest_address(replaced[0].address))
         names = [new_name]
     elif not monitors and target.is_replacement and new_name in facts.monitor_stores:
         names = [new_name]
     for name in names:
         if name not in facts.monitor_stores:
-            create = shell(load_compact_script("ceph", "join_mon.sh"), name, new_addresses, timeout=_TIMEOUT)
-            yield Step(_("Create the data directory of the monitor"), node, create, driver="nodes")
+            yield monitor_store_step(node, name, new_addresses)
     for monitor in replaced:
         title = _("Remove the monitor {name}").format(name=monitor.name)
         yield ceph_step(facts.state, title, ("mon", "remove", monitor.name), risk=Risk.CAUTION)
     for name in names:
         yield start_daemon_step(node, "mon", name).with_postconditions(monitor_is_in_quorum(node, name))
+
+
+def monitor_store_step(node: str, name: str, new_addresses: str) -> Step:
+    """`new_addresses` is the address vector of a monitor that is not in the monitor map yet, or ""."""
+    create = shell(load_compact_script("ceph", "join_mon.sh"), name, new_addresses, timeout=_TIMEOUT)
+    return Step(_("Create the data directory of the monitor"), node, create, driver="nodes")
+
+
+def new_manager_steps(node: str, name: str) -> Iterator[Step]:
+    yield module_workaround_step(node)
+    step = daemon_step(node, name, "mgr", _("Create and start the manager"))
+    expected = _("Ceph lists the manager {name}").format(name=name)
+    yield step.with_postconditions(command_succeeds(expected, shell(_MANAGER_IS_LISTED, name), timeout=_TIMEOUT))
 
 
 def start_daemon_step(node: str, kind: str, name: str) -> Step:
@@ -172,12 +182,7 @@ def _manager_steps(facts: CephRebuildFacts, target: RebuildTarget) -> Iterator[S
     replaced = [name for name in facts.former.managers if name not in facts.current.managers]
     for name in facts.current.managers or ([short_hostname(target)] if replaced else []):
         if f"ceph-mgr@{name}" not in facts.active_units:
-            yield module_workaround_step(target.machine.name)
-            step = daemon_step(target.machine.name, name, "mgr", _("Create and start the manager"))
-            expected = _("Ceph lists the manager {name}").format(name=name)
-            yield step.with_postconditions(
-                command_succeeds(expected, shell(_MANAGER_IS_LISTED, name), timeout=_TIMEOUT)
-            )
+            yield from new_manager_steps(target.machine.name, name)
     for name in replaced:
         title = _("Delete the key of the manager {name}").format(name=name)
         yield ceph_step(facts.state, title, ("auth", "rm", f"mgr.{name}"), risk=Risk.CAUTION)

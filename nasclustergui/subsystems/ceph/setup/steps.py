@@ -119,15 +119,20 @@ def _new_configuration(nodes: Sequence[CephSetupNode]) -> str:
         raise InvalidInput(_("The nodes must all use IPv4 or all use IPv6."), field="nodes")
     is_ipv6 = ip_versions == {6}
     monitors = nodes[:MONITOR_COUNT]
-    hosts = (f"[{node.address}]" if is_ipv6 else node.address for node in monitors)
     configuration = _CONFIGURATION.format(
         header=CONFIGURATION_HEADER,
         # Derived instead of random, so that a rebuilt plan equals the confirmed one.
         fsid=uuid5(NAMESPACE_URL, " ".join(node.boot_id for node in monitors)),
         names=" ".join(node.hostname for node in monitors),
-        addresses=" ".join(f"[v2:{host}:3300,v1:{host}:6789]" for host in hosts),
+        addresses=" ".join(monitor_addresses(node.address) for node in monitors),
     )
     return configuration + (_IPV6_CONFIGURATION if is_ipv6 else "")
+
+
+def monitor_addresses(address: str) -> str:
+    """Return the address vector of a monitor at this IP address."""
+    host = f"[{address}]" if ":" in address else address
+    return f"[v2:{host}:3300,v1:{host}:6789]"
 
 
 def _initial_monitors(configuration: str, nodes: Sequence[CephSetupNode]) -> list[CephSetupNode]:

@@ -180,11 +180,19 @@ class DemotionCandidate:
     error: str = ""  # why it is unreachable
     registered_role: str = ""  # the role in its registration, "" if it is not registered
     heartbeat_dependent_nodes: tuple[str, ...] = ()  # nodes whose heartbeat has no other endpoint than this member
+    successor: Member | None = None  # the voting member that earlier steps of the same plan add
+
+    @property
+    def members(self) -> tuple[Member, ...]:
+        """The members at the time of its removal."""
+        if self.successor is None:
+            return self.state.members
+        return (*(member for member in self.state.members if member.node != self.successor.node), self.successor)
 
     @property
     def quorum_assessment(self) -> QuorumAssessment | None:
         """The effect of its removal on quorum, or None if it is not a member."""
-        return assess_remove(self.state.members, self.member) if self.member is not None else None
+        return assess_remove(self.members, self.member) if self.member is not None else None
 
     @property
     def has_leftover_etcd(self) -> bool:
@@ -293,13 +301,13 @@ def _demotion_steps(candidate: DemotionCandidate, member: Member, profile: Profi
         yield steps.transfer_leadership(member, successor)
     remaining_urls = tuple(
         url
-        for other_member in candidate.state.members
+        for other_member in candidate.members
         if other_member is not member and not other_member.is_learner
         for url in other_member.client_urls
     )
     for node in candidate.heartbeat_dependent_nodes:
         yield steps.set_heartbeat_endpoints(node, remaining_urls)
-    yield steps.remove_member(member, candidate.state, risk)
+    yield steps.remove_member(member, None if candidate.successor else candidate.state, risk)
     yield from _node_cleanup_steps(candidate)
     yield from _worker_role_steps(candidate, profile)
     for url in member.client_urls:

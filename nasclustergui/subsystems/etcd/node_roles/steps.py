@@ -167,11 +167,11 @@ def transfer_leadership(leader: Member, successor: Member) -> Step:
     return etcd_step(title, members.move_leader(successor.id), _("Reversible"))
 
 
-def remove_member(member: Member, state: EtcdState, risk: Risk) -> Step:
-    """Remove the member, provided that quorum remains."""
+def remove_member(member: Member, state: EtcdState | None, risk: Risk) -> Step:
+    """Remove the member, provided that quorum remains. `state` is None if the plan itself changes the member list."""
     title = _("Remove {node} from etcd").format(node=member.label)
     undo_text = _("Undo: promote the node again")
-    preconditions = [MembersUnchanged.since(state), QuorumRemains(format_id(member.id))]
+    preconditions = [*([MembersUnchanged.since(state)] if state else ()), QuorumRemains(format_id(member.id))]
     return etcd_step(title, members.member_remove(member.id), undo_text, risk=risk, preconditions=preconditions)
 
 

@@ -49,7 +49,9 @@ def test_second_address_of_existing_node_is_rejected(
     options = Namespace(
         name="node6", host="10.0.1.2", user="", port=0, rack="", role="worker", jump="", json=False, unchecked=True
     )
-    options.dry_run = False
+    options.dry_run = options.install = options.no_disks = options.script = False
+    options.disks = []
+    options.password_file = ""
     with pytest.raises(InvalidInput, match=r"10\.0\.1\.2 is already in the profile as node2"):
         join.add(FakeSession(file=file), options)  # type: ignore[arg-type]
     assert file.read_text() == "as it was"

@@ -155,7 +155,8 @@ def test_node_with_a_server_or_a_gateway_is_not_removed(monkeypatch):
     state = CephState(daemons=(server("node1"), hand_made_gateway("node1")))
     (blocker,) = CEPH.lifecycle_steps(state, "node1", LifecycleEvent.LEAVE).blockers
     assert blocker.title == "node1 still has Ceph daemons: mds.node1, rgw.node1"
-    monkeypatch.setattr(lifecycle, "CephManager", lambda _cluster: SimpleNamespace(close=lambda: None))
+    manager = SimpleNamespace(close=lambda: None, read_once=lambda _job: state)
+    monkeypatch.setattr(lifecycle, "CephManager", lambda _cluster: manager)
     monkeypatch.setattr(lifecycle, "read_gateway_state", lambda _manager, _job: with_gateways(running=()))
     assert CEPH.read_lifecycle_steps(None, "node1", LifecycleEvent.LEAVE, None).blockers
     assert not CEPH.read_lifecycle_steps(None, "node3", LifecycleEvent.LEAVE, None).blockers

@@ -162,9 +162,11 @@ class NodeForm(QWidget):
 
     edited = Signal()
 
-    def __init__(self, profile: Profile) -> None:
+    def __init__(self, profile: Profile, *, installs: bool = False) -> None:
+        """`installs` says that the setup will give the machine its name and role."""
         super().__init__()
         self._profile = profile
+        self._installs = installs
         self.name, self.host, self.user, self.jump = (QLineEdit() for _n in range(4))
         self.port = QSpinBox()
         self.rack = QComboBox()
@@ -172,9 +174,10 @@ class NodeForm(QWidget):
             tuple((role_title(role), role.value) for role in (NodeRole.WORKER, NodeRole.MANAGER, NodeRole.COMPUTE_ONLY))
         )
         self._set_up_fields(profile)
+        name_hint = _("Preferably its host name. The other nodes will use this name.")
         self.fields = {
             "host": Field(_("Address"), self.host, _("As reached from this workstation.")),
-            "name": Field(_("Name"), self.name, _("Preferably its host name. The other nodes will use this name.")),
+            "name": Field(_("Name"), self.name, _("It becomes the host name.") if installs else name_hint),
             "user": Field(_("User"), self.user, _("Needs root access.")),
             "port": Field(_("SSH port"), self.port),
             "jump": Field(_("Jump host"), self.jump, _("Only needed if the address is not directly reachable.")),
@@ -212,10 +215,22 @@ class NodeForm(QWidget):
             NodeRole.MANAGER: _("Also an etcd member. It joins as a worker and is promoted afterwards."),
             NodeRole.COMPUTE_ONLY: _("Containers and compute only. It has no bricks and is not a peer of the pool."),
         }
-        if self._profile.consul.nodes and not self._profile.etcd.endpoints:
+        if self._installs:
+            about[NodeRole.WORKER] = _("Stores and serves files. It takes over when a manager is removed.")
+            about[NodeRole.MANAGER] = _("Also an etcd member. Three of them are enough.")
+            about[NodeRole.COMPUTE_ONLY] = _("Containers and compute only. It stores no files.")
+        elif self._profile.consul.nodes and not self._profile.etcd.endpoints:
             about[NodeRole.WORKER] = _("Storage and containers.")
             about[NodeRole.MANAGER] = _("Also a Consul server. Configure its agent as a server yourself.")
         self._role_description.set_text(about[self.role.currentData()])
+
+    def show_node(self, node: NodeProfile) -> None:
+        for edit, text in ((self.name, node.name), (self.host, node.host), (self.user, node.user)):
+            edit.setText(text)
+        self.jump.setText(node.jump)
+        self.port.setValue(node.port)
+        self.rack.setCurrentText(node.rack)
+        self.role.setCurrentIndex(max(0, self.role.findData(node.role)))
 
     def node(self) -> NodeProfile:
         name, host, user, jump = (edit.text().strip() for edit in (self.name, self.host, self.user, self.jump))

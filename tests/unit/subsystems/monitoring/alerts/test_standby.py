@@ -45,11 +45,19 @@ def test_both_federate_a_joining_node() -> None:
 
 
 @pytest.mark.parametrize(("leaving", "staying"), [("node1", "node2"), ("node2", "node1")])
-def test_remaining_node_continues_alone(leaving: str, staying: str) -> None:
+def test_remaining_node_gets_another_standby(leaving: str, staying: str) -> None:
     result = lifecycle_steps(STATE, leaving, LifecycleEvent.LEAVE)
+    configured = [step.node for step in result.steps if step.title == "Configure and start alertmanager"]
+    assert configured == [staying, "node3"]
+    assert result.consequences[0].title == f"Notifications continue if either {staying} or node3 fails"
+    assert result.listening_services[-1].nodes == (staying, "node3")
+
+
+@pytest.mark.parametrize(("leaving", "staying"), [("node1", "node2"), ("node2", "node1")])
+def test_last_node_continues_alone(leaving: str, staying: str) -> None:
+    result = lifecycle_steps(replace(STATE, nodes=STATE.nodes[:2]), leaving, LifecycleEvent.LEAVE)
     steps = {step.title: step for step in result.steps if step.node == staying}
     assert "--cluster.listen-address= " in steps["Configure and start alertmanager"].command.argv[-3]
-    assert "Set the federation targets: node3, node4" in steps
     assert result.consequences[0].title == f"No notifications are sent while {staying} is down"
 
 
