@@ -51,6 +51,7 @@ nav:
               - user/getting-started/tables.md
           - Storage:
               - user/storage/disks-and-space.md
+              - user/storage/add-space.md
               - user/storage/volumes.md
               - user/storage/layout.md
               - user/storage/prepare-disk.md
@@ -190,6 +191,7 @@ nav:
               - de/getting-started/tables.md
           - Speicher:
               - de/storage/disks-and-space.md
+              - de/storage/add-space.md
               - de/storage/volumes.md
               - de/storage/layout.md
               - de/storage/prepare-disk.md
@@ -347,6 +349,7 @@ nav:
           - design/share-coherence.md
           - design/share-speed.md
           - design/failover-volumes.md
+          - design/usable-space.md
           - design/failover-rescue.md
           - design/nfs.md
           - design/domain.md

@@ -42,6 +42,11 @@ def format_size(n: float | None) -> str:
     return DASH if n is None or math.isnan(n) else _scaled(n, 1024, _BINARY_UNITS)
 
 
+def format_disk_size(n: float) -> str:
+    """Format bytes in the decimal units in which disks are sold: 4e12 → "4.0 TB"."""
+    return _scaled(n, 1000, _DECIMAL_UNITS, no_decimals_from=100)
+
+
 def format_byte_rate(n: float | None) -> str:
     """Format bytes per second in decimal units: 412e6 → "412 MB/s"."""
     return DASH if n is None or math.isnan(n) else _scaled(n, 1000, _DECIMAL_UNITS, no_decimals_from=100) + "/s"

@@ -42,6 +42,7 @@ from nasclustergui.cluster.s3_setup.flow import S3SetupFlow
 from nasclustergui.cluster.services.flow import FollowServiceFlow
 from nasclustergui.cluster.services.page import ServiceDiscoveryPage
 from nasclustergui.cluster.side_effects.watch import SideEffectWatch
+from nasclustergui.cluster.storage.add_space.flow import AddSpaceFlow
 from nasclustergui.cluster.storage.page import StoragePage
 from nasclustergui.cluster.store_switch.flow import CopyKeysFlow
 from nasclustergui.core.actions import live_cluster_text
@@ -182,6 +183,7 @@ class Workspace(QObject):
             CredentialsFlow(session, jobs, window),
             GrafanaFlow(session, jobs, window),
             S3SetupFlow(session, jobs, window),
+            AddSpaceFlow(session, jobs, window),
             CopyKeysFlow(session, jobs, window),
             FollowServiceFlow(session, window),
             AddServiceFlow(session, jobs, window),

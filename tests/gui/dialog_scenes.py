@@ -25,6 +25,7 @@ from nasclustergui.cluster.membership.join.preflight import FindingsCallback
 from nasclustergui.cluster.rebuild.dialog import RebuildDialog
 from nasclustergui.cluster.rebuild.model import RebuildRequest
 from nasclustergui.cluster.services.dialogs import RegisterInEtcdDialog
+from nasclustergui.cluster.storage.add_space.dialog import AddSpaceDialog
 from nasclustergui.cluster.store_switch.dialog import CopyKeysDialog
 from nasclustergui.core.cluster_lock import LockHolder, LockState, LockStatus
 from nasclustergui.core.command import Command
@@ -89,6 +90,7 @@ from tests.support import (
     service_scenes,
     thin_pools,
 )
+from tests.support.add_space import space_facts
 from tests.support.ceph_dialogs import ceph_dialogs
 from tests.support.cluster_scenes import PROFILE
 from tests.support.consul_dialogs import consul_dialogs
@@ -192,6 +194,10 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield from nfs_dialogs(window)
     yield from drbd_operation_dialogs(window)
     yield from ceph_dialogs(window)
+    add_space = AddSpaceDialog(PROFILE, BackgroundReader(), window)
+    add_space.show_facts(space_facts())
+    add_space.add_all()
+    yield add_space
     yield from consul_dialogs(window)
     yield from k3s_dialogs(window)
     yield from share_dialogs(window)

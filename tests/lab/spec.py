@@ -48,6 +48,7 @@ class Spec:
         consul_dc2: Run a second datacenter on the workstation.
         prometheus: Number of nodes that run Prometheus. The first is the central server.
         ceph: Number of nodes that run Ceph.
+        osd_mb: Size of each node's sparse disk for Ceph.
         ceph_installed: Keep Ceph's programs on the nodes that do not run it.
         shares: Run Samba and CTDB on the joined nodes, with a volume, a share and a user. NFS-Ganesha is installed.
         shares_installed: Provide the same programs and volume, but configure nothing.
@@ -91,6 +92,7 @@ class Spec:
     consul_dc2: bool = False
     prometheus: int = 0
     ceph: int = 0
+    osd_mb: int = 10240
     ceph_installed: bool = False
     shares: bool = False
     shares_installed: bool = False

@@ -34,7 +34,6 @@ from nasclustergui.subsystems.gluster.volumes.plans.lifecycle import plan_rebala
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.config.workloads import WorkloadProfile
 from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
-from nasclustergui.subsystems.share.failover.move_plans import plan_grow_failover_volume
 from nasclustergui.subsystems.share.model.alarms import open_alarm
 from nasclustergui.subsystems.share.move.plans import plan_move_share
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
@@ -44,7 +43,7 @@ from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_sh
 from nasclustergui.subsystems.share.users.plans import plan_add_user
 from tests.plans.docker import UNLOCK_KEY
 from tests.plans.failover_volumes import LOGIN
-from tests.support import failover_states, home_folder_states, nfs, rollback_scenes, share_moves
+from tests.support import add_space, home_folder_states, nfs, rollback_scenes, share_moves
 from tests.support.backup_jobs import FAILOVER_JOB, credentials
 from tests.support.s3_setup_states import SPEC, finished_facts
 from tests.support.share_speed import volume_options
@@ -106,8 +105,13 @@ def _repair_announcements(state: ClusterState, _subject: str) -> Plan:
     return plan_change_smb_server(_of(state, "share"), AnnouncerFacts(("node1", "node3")), CLUSTER, announce=True)
 
 
-def _grow_failover_volume(state: ClusterState, name: str) -> Plan:
-    return plan_grow_failover_volume(failover_states.facts(_of(state, "share")), name, 2 * failover_states.SIZE)
+def _add_space(state: ClusterState, name: str) -> Plan:
+    pool = state.states_by_subsystem.get("gluster")
+    if full := pool and pool.volume(name):
+        gluster = add_space.gluster_volume(volume=full, state=pool)
+        return gluster.plan(gluster.candidates()[: full.set_size])
+    failover = add_space.failover_volume(shares=_of(state, "share"))
+    return failover.plan(failover.candidates())
 
 
 def _move_share(state: ClusterState, name: str) -> Plan:
@@ -143,7 +147,6 @@ PLANNERS: dict[str, Callable[[ClusterState, str], Plan]] = {
     "node.undrain": lambda state, node: plan_undrain(_drain_facts(state, node), CLUSTER),
     "restore.rollback": _roll_back,
     "s3.setup": _set_up_s3,
-    "share.failover.grow": _grow_failover_volume,
     "share.failover.register": lambda state, name: plan_register_volume_name(_of(state, "share"), name, LOGIN, CLUSTER),
     "share.nfs.setup": lambda state, _subject: plan_setup_nfs(_of(state, "share"), nfs.setup_facts(), CLUSTER),
     "share.smb.edit": _apply_user_limit,
@@ -151,6 +154,7 @@ PLANNERS: dict[str, Callable[[ClusterState, str], Plan]] = {
     "share.smb.server": _repair_announcements,
     "share.smb.tune": _tune,
     "share.users.create": lambda state, _subject: plan_add_user(_of(state, "share"), "anna", Secret("x"), CLUSTER),
+    "storage.add-space": _add_space,
     **SURVEYED_PLANNERS,
 }
 # All of its steps come from a survey of the nodes, so a module of tests/lab runs it against real ones.

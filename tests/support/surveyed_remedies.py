@@ -48,7 +48,6 @@ from nasclustergui.subsystems.gluster.split_brain.plans import plan_resolve
 from nasclustergui.subsystems.gluster.split_brain.policy import ResolutionPolicy, decide
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.tls.read import TlsSurvey
-from nasclustergui.subsystems.gluster.volumes.plans import plan_add_brick
 from nasclustergui.subsystems.k3s.hosts.model import HostSurvey
 from nasclustergui.subsystems.k3s.hosts.plans import plan_renew_certificates
 from nasclustergui.subsystems.k3s.subsystem import K3S
@@ -100,13 +99,6 @@ def _dismiss_gaps(state: ClusterState, _subject: str) -> Plan:
 def _replace_drbd_disk(state: ClusterState, path: str) -> Plan:
     resource, node = path.split("/")
     return plan_replace_disk(state.state_of(DRBD), drbd.survey(node), resource, "vdc", CLUSTER)
-
-
-def _add_bricks(state: ClusterState, name: str) -> Plan:
-    pool = state.state_of(GLUSTER)
-    volume = pool.volume(name)
-    bricks = [spec_brick(n + 1, SPARE_BRICK) for n in range(volume.set_size)]
-    return plan_add_brick(volume, bricks, pool, CLUSTER)
 
 
 def _reset_brick(state: ClusterState, name: str) -> Plan:
@@ -235,7 +227,6 @@ SURVEYED_PLANNERS: dict[str, Callable[[ClusterState, str], Plan]] = {
     "consul.recover": _recover_consul,
     "discovery.review": _dismiss_gaps,
     "drbd.replace-disk": _replace_drbd_disk,
-    "gluster.add-brick": _add_bricks,
     "gluster.failed-disk": _reset_brick,
     "gluster.peers": _repair_peer,
     "gluster.replace-brick": _replace_brick,

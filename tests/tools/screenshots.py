@@ -57,6 +57,7 @@ SAVED_BY_TESTS = {
     "drbd-split-brain": SavedByTest(
         "subsystems/drbd/test_page.py", "test_survivor_is_never_preselected", "drbd-split-brain"
     ),
+    "add-space": SavedByTest("cluster/test_add_space_dialog.py", "test_each_disk_shows_what_it_gains", "add-space"),
     "failover-volumes": SavedByTest(
         "subsystems/share/test_failover_tab.py", "test_tab_shows_the_holder_and_the_space", "failover-volumes"
     ),

@@ -10,3 +10,17 @@ def add_commands(parser: ArgumentParser) -> None:
     subparsers = parser.add_subparsers(dest="kind", required=True, metavar="COMMAND")
     commands = CommandGroup(subparsers, "nasclustergui.cluster.storage", add_common_options)
     commands.add_command("show", _("show the disks, the volumes on them, and the usable space"), "cli:show")
+    _add_space_command(commands)
+
+
+def _add_space_command(commands: CommandGroup) -> None:
+    text = _("add blank disks to a volume, or room that is unused")
+    command = commands.add_command("add-space", text, "add_space.cli:add_space", runs_plan=True)
+    command.add_argument("volume", metavar="VOLUME", help=_("the volume's name"))
+    command.add_argument("disks", nargs="*", metavar="NODE:DISK", help=_("for example node1:/dev/sdb"))
+    command.add_argument("--all-blank", action="store_true", help=_("use all blank disks"))
+    command.add_argument("--size", default="", help=_("the new size of a failover volume (default: all the room)"))
+    questions = command.add_mutually_exclusive_group()
+    questions.add_argument("--estimate", action="store_true", help=_("only show what the disks would gain"))
+    text = _("only show which disks would add this much space (default: as much again)")
+    questions.add_argument("--what-to-buy", nargs="?", const="", metavar="SIZE", help=text)

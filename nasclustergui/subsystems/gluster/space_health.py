@@ -87,7 +87,7 @@ def _describe_shortage(volume: Volume, bricks: Sequence[Brick]) -> str:
 def _remedy(volume: Volume, bricks: Sequence[Brick]) -> str:
     if not any(has_no_space(volume, brick) for brick in bricks) and all(b.filesystem == "xfs" for b in bricks):
         return _("Delete files, add bricks and rebalance, or allow more inodes with “xfs_growfs -m PERCENT”.")
-    return _("Add bricks and rebalance, or delete files and empty any recycle bins.")
+    return _("Add space, or delete files and empty any recycle bins.")
 
 
 def _nearly_full_problem(volume: Volume) -> Problem | None:
@@ -108,7 +108,7 @@ def _nearly_full_problem(volume: Volume) -> Problem | None:
         severity=Severity.WARN,
         title=title,
         text=text,
-        advice=(_("Add bricks and rebalance, or delete files and empty any recycle bins."),),
+        advice=(_("Add space, or delete files and empty any recycle bins."),),
         action=_add_space_action(volume),
     )
 
@@ -116,4 +116,4 @@ def _nearly_full_problem(volume: Volume) -> Problem | None:
 def _add_space_action(volume: Volume) -> Action:
     if volume.active_task is not None:  # bricks cannot be added until the task has ended
         return Action("gluster.show", volume.name, _("Show volume"))
-    return Action("gluster.add-brick", volume.name, _("Add bricks…"))
+    return Action("storage.add-space", volume.name, _("Add space…"))

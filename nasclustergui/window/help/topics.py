@@ -34,6 +34,7 @@ MODULE_TOPICS = {
     "cluster.overview": "overview",
     "cluster.power": "power",
     "cluster.reboot": "reboot-check",
+    "cluster.storage.add_space": "add-space",
     "cluster.store_switch": "cluster-store#switch-between-etcd-and-consul",
     "keyvalue.changes": "history",
     "keyvalue.keys": "keys",

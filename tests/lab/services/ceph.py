@@ -21,7 +21,7 @@ from tests.lab.tree import OverlayTree
 
 MONITORS = 3
 MANAGER_NODE = 1
-OSD_MB = 10240  # sparse
+OSD_MB = Spec.osd_mb
 START_SECONDS = 300
 FSID = "5ca1ab1e-0000-4000-8000-00000000ceef"
 INITIAL_KEYRING = "/etc/ceph/initial.keyring"
@@ -174,7 +174,7 @@ def _start_monitor(spec: Spec, n: int) -> None:
 
 
 def _start_osd(spec: Spec, n: int) -> None:
-    device = disks.add_blank(spec, n, OSD_MB)
+    device = disks.add_blank(spec, n, spec.osd_mb)
     _run(spec, n, "chown", "ceph:ceph", device)
     _run(spec, n, "ln", "-s", device, f"{_osd_directory(n)}/block")
     options = (f"--osd-uuid={uuid.UUID(int=n)}", "--no-mon-config", "--setuser=ceph", "--setgroup=ceph")

@@ -65,7 +65,7 @@ def plan_add_osds(
     consequences = []
     for survey in surveys:
         named = dict.fromkeys(survey.require_device(name) for name in disks.get(survey.node, ()))
-        if devices := [device for device in named if not _has_osd(state, survey.node, device)]:
+        if devices := [device for device in named if not has_osd(state, survey.node, device)]:
             steps += (_create_step(state, survey, device) for device in devices)
             osds = [osd for osd in state.osds if osd.node == survey.node]
             # The successor of a failed disk is never refused.
@@ -91,7 +91,7 @@ def plan_add_osds(
     )
 
 
-def _has_osd(state: CephState, node: str, device: SurveyedDevice) -> bool:
+def has_osd(state: CephState, node: str, device: SurveyedDevice) -> bool:
     # An OSD that is down still lists its old device name, which may now belong to a replacement disk.
     is_listed = any(osd.is_up and osd.node == node and device.path in osd.devices for osd in state.osds)
     return is_listed and device.state is not DeviceState.BLANK

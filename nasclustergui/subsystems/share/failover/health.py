@@ -169,7 +169,7 @@ def space_problems(state: ShareState, volume: FailoverVolume, *, is_full: bool) 
         return
     from nasclustergui.subsystems.share.subvolumes.space_texts import volume_space_texts
 
-    advice = [_("Grow the volume, or delete files.")]
+    advice = [_("Add space, or delete files.")]
     if any(subvolume.snapshots for subvolume in (volume.subvolumes or {}).values()):
         advice.append(_("Deleted files free their space only once the snapshots that have them are deleted too."))
     if any(map(share_schedules, state.shares_on(volume.share_volume))):
@@ -183,7 +183,7 @@ def space_problems(state: ShareState, volume: FailoverVolume, *, is_full: bool) 
         title=title.format(volume=volume.name),
         text=join_sentences(text, _largest_share_text(state, volume, space.used), *volume_space_texts(state, volume)),
         advice=tuple(advice),
-        action=Action("share.failover.grow", subject=volume.name, label=_("Grow…")),
+        action=Action("storage.add-space", subject=volume.name, label=_("Add space…")),
         subject=volume.name,
         covered_paths=((volume.holder, volume.share_volume.mount_point),),
         resolution=Resolution.MANUAL,
@@ -259,7 +259,9 @@ def _pool_problems(state: ShareState) -> Iterator[Problem]:
         severity=Severity.WARN,
         title=_("Ceph has too little room for the failover volumes"),
         text=text.format(promised=format_size(promised), capacity=format_size(pool.stored + pool.available)),
-        advice=(_("Replace failed disks, add an OSD to every node, or free space in other pools."),),
+        advice=(
+            _("Replace failed disks, or add a disk to each node. If the disks fill unevenly, run “cluster upgrade”."),
+        ),
         action=_show_action(volumes[0]),
         caused_by_problems=("ceph/check/OSD_FULL",),
         resolution=Resolution.MANUAL,

@@ -109,8 +109,8 @@ def _thinning_problems(state: ShareState, volume: FailoverVolume, share: SmbShar
             severity=Severity.WARN,
             title=_("Share {name} has lost its oldest snapshots for lack of space").format(name=share.name),
             text=join_sentences(text.format(n=count), _("This is shown for a day.")),
-            advice=(_("Grow the volume, or let the schedules keep fewer snapshots."),),
-            action=Action("share.failover.grow", subject=volume.name, label=_("Grow…")),
+            advice=(_("Add space, or let the schedules keep fewer snapshots."),),
+            action=Action("storage.add-space", subject=volume.name, label=_("Add space…")),
             subject=share.name,
         )
 

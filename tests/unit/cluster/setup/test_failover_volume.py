@@ -171,7 +171,7 @@ def test_plan_leads_to_a_mounted_volume_without_glusterfs() -> None:
     assert not [name for name in packages["nas5"] if "ceph" in name]
     assert not [item.title for item in plan.consequences if "GlusterFS" in item.title + item.text]
     assert "A failover volume needs a backup" in [item.title for item in plan.consequences]
-    assert image_size(plan) == 870 * GIB  # 85 % of the three disks that are left when one fails, in three copies
+    assert image_size(plan) == 1160 * GIB  # 85 % of the four disks, in three copies
 
 
 def test_firewall_is_opened_for_ceph_instead_of_glusterfs() -> None:
@@ -185,8 +185,8 @@ def test_firewall_is_opened_for_ceph_instead_of_glusterfs() -> None:
 
 def test_size_is_limited_to_the_capacity() -> None:
     assert image_size(plan_setup(failover_facts(replace(FAILOVER_VOLUME, size="100GB")))) == 100 * GIB
-    with pytest.raises(InvalidInput, match="at most 870"):
-        plan_setup(failover_facts(replace(FAILOVER_VOLUME, size="1TB")))
+    with pytest.raises(InvalidInput, match=r"at most 1\.1"):
+        plan_setup(failover_facts(replace(FAILOVER_VOLUME, size="2TB")))
 
 
 @pytest.mark.parametrize(("changes", "message"), [({"findings": BLUESTORE}, "not blank"), ({"size": GIB}, "smaller")])
