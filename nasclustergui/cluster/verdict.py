@@ -104,6 +104,10 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
 
         problems.extend(machine_problems(state))
     problems.extend(unread_disk_problems(state))
+    if state.discovery.data_disks:
+        from nasclustergui.cluster.storage.replace_disk.health import with_disk_problems
+
+        problems = with_disk_problems(problems, state)
     problems.extend(discovery_problems(state))
     problems.extend(power_problems(state))
     problems.extend(credential_problems(state))

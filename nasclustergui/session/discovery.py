@@ -16,6 +16,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.local.paths import credential_replacement_file
+from nasclustergui.machines.block_devices.data_disks import NodeDataDisks
 from nasclustergui.machines.daemons.catalog import KNOWN_SERVICES, ClusterService
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.machines.daemons.read import read_daemons
@@ -24,6 +25,7 @@ from nasclustergui.recording.states import StateRecorder, record_and_replay
 from nasclustergui.registry import subsystems
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session import shared_settings
+from nasclustergui.session.data_disks import DataDiskWatcher
 from nasclustergui.subsystem import Cluster, Subsystem
 
 if TYPE_CHECKING:
@@ -54,6 +56,7 @@ class DiscoveryState:
         ups: The state of Network UPS Tools on the nodes that have them and responded to this scan.
         is_replacing_credentials: This workstation has begun to replace the credentials, and has not finished.
         missed_node_changes: A sentence for each change in the cluster's node list that the profile lacks.
+        data_disks: The disks of each node's OSDs and bricks, as they were last examined.
     """
 
     scans: Mapping[str, NodeDaemons] = field(default_factory=dict)
@@ -64,6 +67,7 @@ class DiscoveryState:
     ups: Mapping[str, NutState] = field(default_factory=dict)
     is_replacing_credentials: bool = False
     missed_node_changes: tuple[str, ...] = ()
+    data_disks: Mapping[str, NodeDataDisks] = field(default_factory=dict)
 
 
 DISCOVERY_UNAVAILABLE = DiscoveryState(available=False)
@@ -95,6 +99,7 @@ class DiscoveryReader:
         self._last_scans: dict[str, NodeDaemons] = {}
         self._last_dismissals: Mapping[str, Dismissal] = {}
         self._node_list: NodeListWatcher | None = None
+        self.data_disk_watcher = DataDiskWatcher()
         self.state_recorder: StateRecorder | None = StateRecorder(
             subsystem="discovery",
             name=_("Discovery"),
@@ -166,6 +171,7 @@ class DiscoveryReader:
             ups=read_nut_states(with_nut, job),
             is_replacing_credentials=os.path.exists(credential_replacement_file(self._cluster.profile)),
             missed_node_changes=self._missed_node_changes(results, job),
+            data_disks=self.data_disk_watcher.read(nodes, results, job),
         )
 
     def _missed_node_changes(self, results: Mapping[str, NodeDaemons | NasError], job: Job) -> tuple[str, ...]:

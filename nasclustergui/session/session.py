@@ -291,6 +291,7 @@ class Session:
             managers[name].invalidate_cache()
         if plan is None or any(step.driver not in managers for step in plan.steps):
             self.nodes_manager.disk_reader.clear_cache()
+            self.discovery_reader.data_disk_watcher.expire()
 
     # ---- Reading
 

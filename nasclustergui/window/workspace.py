@@ -44,6 +44,7 @@ from nasclustergui.cluster.services.page import ServiceDiscoveryPage
 from nasclustergui.cluster.side_effects.watch import SideEffectWatch
 from nasclustergui.cluster.storage.add_space.flow import AddSpaceFlow
 from nasclustergui.cluster.storage.page import StoragePage
+from nasclustergui.cluster.storage.replace_disk.flow import ReplaceDiskFlow
 from nasclustergui.cluster.store_switch.flow import CopyKeysFlow
 from nasclustergui.core.actions import live_cluster_text
 from nasclustergui.core.clock import wall_time
@@ -184,6 +185,7 @@ class Workspace(QObject):
             GrafanaFlow(session, jobs, window),
             S3SetupFlow(session, jobs, window),
             AddSpaceFlow(session, jobs, window),
+            ReplaceDiskFlow(session, jobs, window, self.run_action),
             CopyKeysFlow(session, jobs, window),
             FollowServiceFlow(session, window),
             AddServiceFlow(session, jobs, window),

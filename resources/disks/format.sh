@@ -68,3 +68,4 @@ else
   is_ours "$device" xfs || claim_blank_disk
   make_xfs "$device"
 fi
+remember_disk "$mount_point"

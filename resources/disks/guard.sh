@@ -3,6 +3,14 @@
 # Takes five arguments: the device, its serial number, WWN and size, and its attachment or "" to accept any.
 refuse() { echo "$*" >&2; exit 1; }
 settle() { udevadm settle --timeout=30 2>/dev/null || true; }
+# Note that the disk holds $1, an OSD or a mount point. See nascluster_node/data_disks.py.
+remember_disk() (
+  set +e
+  mkdir -p /var/lib/nascluster/data-disks
+  { echo "serial $serial"; lsblk -dn -o MODEL "$device" | tag model; size_of "$device" | tag size; } \
+    >"/var/lib/nascluster/data-disks/$(echo "$1" | tr / %).disk"
+  [ -z "$serial" ] || rm -f "/var/lib/nascluster-smartd/retired/$(printf %s "$serial" | tr -c 'A-Za-z0-9_-' _)"
+)
 device=$1
 # The command finishes if the connection breaks, and a repeated one waits for it.
 trap '' HUP PIPE

@@ -33,6 +33,7 @@ is_unconfigured() {
 set -- /var/lib/glusterd/peers/*
 [ ! -r /var/lib/glusterd/peers ] || [ -e "$1" ] || echo @no-peers
 for file in /var/lib/nascluster/shutdown/*; do [ ! -e "$file" ] || echo @shutdown; done
+[ ! -d /var/lib/ceph ] && [ ! -d /var/lib/glusterd ] || echo @storage
 [ ! -d /etc/nut ] && [ ! -d /etc/ups ] || echo @nut
 missing_mounts
 echo @end

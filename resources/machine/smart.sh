@@ -7,6 +7,7 @@ ask() {
     timeout $((limit + 2)) cat
 }
 s known; cat /var/lib/nascluster-smartd/disks/*.json 2>/dev/null
+s retired; ls /var/lib/nascluster-smartd/retired 2>/dev/null
 devices=$(guard 8 sh -c 'lsblk -d -n -p -r -o NAME,TYPE,TRAN,SERIAL && echo @told')
 s block-devices; printf '%s\n' "$devices"
 for disk in $(printf '%s\n' "$devices" | awk '$2 == "disk" { print $1 }'); do

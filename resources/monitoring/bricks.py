@@ -1,4 +1,4 @@
-# nascluster-collectors 9
+# nascluster-collectors 10
 """Report which of this node's bricks run, and their pending heals, in a file that the node exporter reads.
 
 GlusterFS is not asked: that takes the cluster's lock, and an administrator's command would fail meanwhile.
@@ -18,7 +18,6 @@ from urllib.parse import quote
 
 sys.path.insert(0, str(Path(__file__).parent))
 
-from brick_disks import disk_samples
 from nascluster_node import glusterd
 from nascluster_node.commands import run_command
 from nascluster_node.metrics import format_sample, write_metrics
@@ -137,13 +136,10 @@ def difference_metrics() -> Iterator[str]:
 def main() -> None:
     """If this fails or a disk hangs, the old file stays, and an alert reports its age."""
     samples: list[str] = []
-    processes = {}
     for volume, brick, set_number in started_bricks():
-        pid = running_pid(brick)
-        processes[brick.name] = (brick.path, pid)
-        samples += brick_metrics(volume, brick, set_number, pid)
+        samples += brick_metrics(volume, brick, set_number, running_pid(brick))
     if samples:
-        samples += [*thin_pool_metrics(), *disk_samples(processes)]
+        samples += thin_pool_metrics()
     write_metrics("bricks", [*samples, *schedule_metrics(), *difference_metrics()])
 
 

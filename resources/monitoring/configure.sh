@@ -136,6 +136,11 @@ ConditionPathExists=|/var/lib/prometheus/node-exporter/nascluster-ups.prom' &&
     collector_units ceph_health "Tells Prometheus about Ceph's health" 'OnCalendar=*:*:10/30' '[Unit]
 ConditionPathExists=|/etc/ceph/ceph.client.admin.keyring
 ConditionPathExists=|/var/lib/prometheus/node-exporter/nascluster-ceph-health.prom' &&
+    collector_units failed_disks 'Tells Prometheus about dead disks' 'OnCalendar=*:*:25/30' 'StateDirectory=nascluster/data-disks
+[Unit]
+ConditionPathExistsGlob=|/var/lib/ceph/osd/ceph-*
+ConditionPathExistsGlob=|/var/lib/glusterd/vols/*
+ConditionPathExists=|/var/lib/prometheus/node-exporter/nascluster-failed-disks.prom' &&
     collector_units failover_faults 'Tells Prometheus about faults of failover volumes' 'OnCalendar=*:*:25' 'ProtectSystem=full
 [Unit]
 ConditionPathExists=|/etc/nascluster-volumes
@@ -157,7 +162,7 @@ ConditionDirectoryNotEmpty=|/run/nascluster-runs
 ConditionPathExists=|/var/lib/prometheus/node-exporter/nascluster-runs.prom' &&
     systemctl daemon-reload && systemctl enable -q --now \
     nascluster-{bricks,ceph-health,certificates,downtime,failover-faults,network,runs,share-space}.timer \
-    nascluster-{share-alarms,split-brain,updates,ups,virtual-ips}.timer 2> /dev/null
+    nascluster-{failed-disks,share-alarms,split-brain,updates,ups,virtual-ips}.timer 2> /dev/null
 }
 
 if write_settings && write_options "$@" && systemctl enable -q "$unit" 2> /dev/null && systemctl restart "$unit" &&

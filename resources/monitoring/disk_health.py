@@ -1,4 +1,4 @@
-# nascluster-smartd 2
+# nascluster-smartd 3
 """Report the faults of this node's disks, in a file that the node exporter reads.
 
 Written by NAS Cluster GUI, which starts it with nascluster-disk-health.timer.
@@ -36,7 +36,7 @@ def read_sections() -> list[tuple[str, str]]:
 def fault_samples(disks: Iterable[SmartData], now: int) -> Iterator[str]:
     for disk in disks:
         identity = f"{disk.model}, S/N:{disk.serial}" if disk.serial else disk.model
-        for fault in disk.faults:
+        for fault in () if disk.is_retired else disk.faults:
             labels = {"device": disk.device, "disk": identity, "cause": fault.value}
             yield metrics.format_sample("nascluster_smartd_warning_seconds", labels, now)
 

@@ -24,7 +24,7 @@ for unit; do
     *-exporter)
       for name in nascluster-bricks nascluster-split-brain nascluster-updates nascluster-ups nascluster-virtual-ips \
         nascluster-ceph-health nascluster-certificates nascluster-failover-faults nascluster-network nascluster-probes \
-        nascluster-downtime nascluster-runs nascluster-share-alarms nascluster-share-space; do
+        nascluster-downtime nascluster-failed-disks nascluster-runs nascluster-share-alarms nascluster-share-space; do
         systemctl disable -q --now "$name.timer" "$name.service" 2> /dev/null
         rm -f "/etc/systemd/system/$name".* "/etc/systemd/system/.$name".*~ "/var/lib/prometheus/node-exporter/$name".*
       done

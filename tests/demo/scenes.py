@@ -42,6 +42,7 @@ from tests.recorded.power_states import RUNNING, shutdown_facts
 from tests.support.cluster_scenes import PROFILE
 from tests.support.consul_dialogs import consul_dialogs
 from tests.support.credential_facts import credential_facts
+from tests.support.data_disk_dialogs import replace_disk_dialog
 from tests.support.disk_surveys import disk_output, survey_of
 from tests.support.domain_dialogs import join_dialog
 from tests.support.drbd_dialogs import drbd_operation_dialogs
@@ -159,6 +160,7 @@ SCENES: dict[str, DemoScene | DialogScene] = {
     "domain-join": DialogScene(join_dialog),
     "drbd": DemoScene("window:DRBD"),
     "drbd-create": DialogScene(lambda window: next(drbd_operation_dialogs(window))),
+    "replace-disk": DialogScene(replace_disk_dialog),
     "failed-disk": DemoScene("gluster.failed-disk:projects", moment=Moment.FAULT),
     "grafana-setup": DialogScene(lambda window: GrafanaSetupDialog(grafana_facts(), GrafanaFrontend(), window)),
     "heal-section": DemoScene("gluster.healing:projects", moment=Moment.FAULT),

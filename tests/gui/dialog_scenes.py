@@ -94,6 +94,7 @@ from tests.support.add_space import space_facts
 from tests.support.ceph_dialogs import ceph_dialogs
 from tests.support.cluster_scenes import PROFILE
 from tests.support.consul_dialogs import consul_dialogs
+from tests.support.data_disk_dialogs import replace_disk_dialog
 from tests.support.disk_surveys import disk_output, survey_of
 from tests.support.drbd_dialogs import drbd_operation_dialogs
 from tests.support.grafana_states import grafana_facts
@@ -198,6 +199,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     add_space.show_facts(space_facts())
     add_space.add_all()
     yield add_space
+    yield replace_disk_dialog(window)
     yield from consul_dialogs(window)
     yield from k3s_dialogs(window)
     yield from share_dialogs(window)

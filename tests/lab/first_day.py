@@ -15,6 +15,7 @@ from nasclustergui.cluster.backup.dialogs.backup import ClusterBackupDialog
 from nasclustergui.cluster.file_server.checklist.model import ChecklistStep, StepProgress
 from nasclustergui.cluster.maintenance.dialog import MaintenanceDialog
 from nasclustergui.cluster.overview.page import OverviewPage
+from nasclustergui.cluster.storage.replace_disk.dialog import ReplaceDataDiskDialog
 from nasclustergui.subsystems.backup.dialogs.job import BackupJobDialog
 from nasclustergui.subsystems.backup.model import TargetKind
 from nasclustergui.subsystems.monitoring.dialogs.notifications import NotifyMeDialog
@@ -24,6 +25,7 @@ from nasclustergui.window.setup_wizard.services_step import DEFAULT_SHARE
 from nasclustergui.window.setup_wizard.wizard import SetupWizard
 from tests.lab.app import wait_for
 from tests.lab.cluster import Lab
+from tests.lab.disk_replacement import serial_of
 from tests.lab.full_window import FullWindow
 from tests.lab.inside import start_on_hub
 from tests.lab.mail_sink import SMARTD_SOURCE, MailSink, fill_in_mail_form
@@ -231,6 +233,21 @@ def node_unplugged(office: Office, n: int) -> Iterator[None]:
         office.wait_for_mail(f"office: nas{n} is down; files remain available")
     finally:
         office.lab.plug(n)
+    office.wait_for_answers("All shares work.", "All copies are online.")
+
+
+def replace_dead_disk(office: Office, *, kill: str) -> None:
+    """Pull the disk of nas3. A loop device keeps working while it is open, so the script `kill` ends its use."""
+    serial = serial_of(office.lab, 3, "/dev/sdb")
+    office.lab.add_disk(3)  # A kernel gives it another name, since the old disk is still open.
+    office.lab.remove_disk(3, "/dev/sdb")
+    office.lab.sh(3, kill)
+    office.wait_for_answers(f"Disk {serial} in nas3 has failed", "All shares work.", "Two of three copies are left.")
+    office.take_picture("failed-disk")
+    office.assert_people_can_work("without-a-disk")
+    office.wait_for_mail("office: a disk in nas3 has failed; files remain available")
+    office.click_on_overview("Replace disk…")
+    run_form(office.window, office.window.dialog(ReplaceDataDiskDialog))
     office.wait_for_answers("All shares work.", "All copies are online.")
 
 

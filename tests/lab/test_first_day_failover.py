@@ -10,7 +10,7 @@ from nasclustergui.cluster.file_server.protection.page import ProtectionPage
 from nasclustergui.cluster.setup.storage_kinds import DEFAULT_VOLUME
 from nasclustergui.local.profiles import find_profile
 from nasclustergui.window.setup_wizard.services_step import DEFAULT_SHARE
-from tests.lab import disks, first_day
+from tests.lab import first_day
 from tests.lab.cluster import Lab
 from tests.lab.failover_cluster import holder
 from tests.lab.first_day import Office
@@ -77,15 +77,8 @@ def unplug_the_holder_after_its_backup(office: Office) -> None:
     assert not office.mail.has_subject("backup")
 
 
-def lose_a_disk(office: Office) -> None:
-    """It comes last, because the window cannot replace the disk yet."""
-    osd = office.lab.exec(3, "ls", "/var/lib/ceph/osd").stdout.strip().replace("ceph-", "osd.")
-    disks.pull_out(office.lab.spec, 3, "sdb")
-    office.lab.sh(3, "systemctl mask --runtime ceph-osd@.service; systemctl kill --signal=KILL 'ceph-osd@*'")
-    office.wait_for_answers("All shares work.", "Two of three copies are left.")
-    office.take_picture("failed-disk")
-    office.assert_people_can_work("without-a-disk")
-    office.wait_for_mail(f"office: Ceph's disk {osd} in nas3 is down; files remain available")
+def replace_failed_disk(office: Office) -> None:
+    first_day.replace_dead_disk(office, kill='systemctl kill --signal=KILL "ceph-osd@*"')
 
 
 def test_first_day(cluster: Lab, tmp_path: Path, output: Path) -> None:
@@ -102,5 +95,5 @@ def test_first_day(cluster: Lab, tmp_path: Path, output: Path) -> None:
             unplug_the_holder_after_its_backup,
             first_day.back_up_the_cluster,
             first_day.update_all_nodes,
-            lose_a_disk,
+            replace_failed_disk,
         )

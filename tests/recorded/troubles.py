@@ -48,6 +48,7 @@ from tests.support import (
     balancer_scenes,
     cluster_scenes,
     consul_states,
+    data_disk_states,
     failover_nfs,
     failover_states,
     home_folder_states,
@@ -80,6 +81,7 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
     lossy_path = lossy_paths_problem([LossyPath("node1", "node2", "1500")])
     yield "large packets are lost", probe_states.probed_cluster(causes=(lossy_path,))
     yield from ceph_diagnoses.troubles()
+    yield from data_disk_states.troubles()
     yield from drbd_states.troubles()
     yield from credential_states.troubles()
     yield from power_states.troubles()

@@ -21,6 +21,7 @@ from nasclustergui.cluster.membership.leave.plans import plan_remove_node
 from nasclustergui.cluster.power.model import NodePower, PowerFacts, ShutdownFacts
 from nasclustergui.cluster.power.start_plans import plan_cluster_start
 from nasclustergui.cluster.rebuild.plans import plan_rebuild
+from nasclustergui.cluster.storage.replace_disk.plans import plan_replace_data_disk
 from nasclustergui.cluster.update.plans import UpdateFacts, plan_update_cluster
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.state import ClusterState
@@ -63,7 +64,7 @@ from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.plans import add_service, consul, drbd, gluster, gluster_tls, k3s, smb_setup
 from tests.recorded import joining, power_states
 from tests.recorded.pools import spec_brick
-from tests.support import disk_states
+from tests.support import data_disk_states, disk_states
 from tests.support.credential_facts import OWN_KEY, credential_facts
 from tests.support.firewalls import closed_firewalls
 from tests.support.node_removal_states import leaving
@@ -99,6 +100,18 @@ def _dismiss_gaps(state: ClusterState, _subject: str) -> Plan:
 def _replace_drbd_disk(state: ClusterState, path: str) -> Plan:
     resource, node = path.split("/")
     return plan_replace_disk(state.state_of(DRBD), drbd.survey(node), resource, "vdc", CLUSTER)
+
+
+def _replace_data_disk(state: ClusterState, _subject: str) -> Plan:
+    new = data_disk_states.NEW
+    return plan_replace_data_disk(data_disk_states.facts_of(state, new), new.serial, CLUSTER)
+
+
+def _add_bricks(state: ClusterState, name: str) -> Plan:
+    pool = state.state_of(GLUSTER)
+    volume = pool.volume(name)
+    bricks = [spec_brick(n + 1, SPARE_BRICK) for n in range(volume.set_size)]
+    return plan_add_brick(volume, bricks, pool, CLUSTER)
 
 
 def _reset_brick(state: ClusterState, name: str) -> Plan:
@@ -239,4 +252,5 @@ SURVEYED_PLANNERS: dict[str, Callable[[ClusterState, str], Plan]] = {
     "power.start": _start_cluster,
     "service.install": _install_service,
     "share.setup": _set_up_smb,
+    "storage.replace-disk": _replace_data_disk,
 }

@@ -25,6 +25,7 @@ def declared_services(profile: Profile) -> list[BackupService]:
         # These would make a node look shut down, or Loki set up although it is left out.
         excluded_paths=(
             PROGRESS_ROOT,
+            "/var/lib/nascluster/data-disks",
             "/var/lib/nascluster/shutdown",
             "/etc/nascluster/loki.*",
             "/etc/nascluster/config.alloy*",

@@ -1,7 +1,7 @@
 """The verdicts that the nodes publish about their disks, as Prometheus's alerts bring them. No I/O."""
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
@@ -13,6 +13,12 @@ from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 
 if TYPE_CHECKING:
     from nasclustergui.machines.details.smart import DiskFault
+
+
+class SmartFault(NamedTuple):
+    device: str
+    serial: str
+    fault: DiskFault
 
 
 def disk_problem_key(node: str, device: str) -> str:
@@ -49,14 +55,31 @@ def unread_disk_problems(state: ClusterState) -> Iterator[Problem]:
     yield from {problem.key: problem for problem in problems}.values()
 
 
-def _alert_problem(alert: Alert) -> Problem:
+def smart_faults(state: ClusterState, node: str) -> list[SmartFault]:
+    """Return the faults of the node's disks that have a serial number, the gravest of each disk last."""
+    details = state.machine_details.get(node)
+    if details is not None and details.smart is not None:
+        in_use = (disk for disk in details.smart if not disk.is_retired)
+        faults = [SmartFault(disk.device, disk.serial, disk.fault) for disk in in_use if disk.fault]
+    else:
+        alerts = (alert for alert in disk_alerts(state) if alert.firing and alert.subject == node)
+        faults = sorted(map(_alert_fault, alerts), key=lambda each: each.fault.is_critical)
+    return [fault for fault in faults if fault.serial]
+
+
+def _alert_fault(alert: Alert) -> SmartFault:
     from nasclustergui.machines.details.smart import DiskFault
 
     labels = dict(alert.labels)
-    node = alert.subject
-    device = labels.get("device", "")
     # The smartd of release 1.1.0 has further causes.
     fault = next((each for each in DiskFault if each.value == labels.get("cause")), DiskFault.SELF_ASSESSMENT)
+    return SmartFault(labels.get("device", ""), labels.get("disk", "").partition("S/N:")[2], fault)
+
+
+def _alert_problem(alert: Alert) -> Problem:
+    labels = dict(alert.labels)
+    node = alert.subject
+    device, _serial, fault = _alert_fault(alert)
     identity = _("Model and serial number: {disk}.").format(disk=labels["disk"]) if "disk" in labels else ""
     return Problem(
         key=disk_problem_key(node, device),

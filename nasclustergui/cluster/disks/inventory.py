@@ -1,16 +1,19 @@
 """All disks of the cluster with their health and what depends on them, for the window and the command line."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
 from nasclustergui.cluster.disks.objects import disk_row_key, disk_status, storage_path
 from nasclustergui.cluster.nodes.machine.health import components_on_disk
 from nasclustergui.cluster.nodes.machine.status_text import findings_text
+from nasclustergui.cluster.storage.replace_disk.inventory import troubled_disks, vacated_osds
+from nasclustergui.cluster.storage.replace_disk.model import DataDisk, DataDiskStatus
 from nasclustergui.core.i18n import _
 from nasclustergui.core.topology import WORKING_STATES
 from nasclustergui.core.units import NBSP
+from nasclustergui.machines.block_devices.data_disks import DiskIdentity
 from nasclustergui.machines.details.model import BlockDevice, MachineDetails, MachineFacts
 from nasclustergui.machines.details.smart import SmartData
 from nasclustergui.machines.model import NodeState
@@ -27,6 +30,7 @@ class ClusterDisk(NamedTuple):
         status: Its display state and label.
         used_by: The volumes, OSDs and DRBD resources that are known to be on it.
         read_at: The Unix time of its SMART data.
+        old_disk: What it held, if it awaits its replacement. The node may no longer have it.
     """
 
     node: str
@@ -36,6 +40,7 @@ class ClusterDisk(NamedTuple):
     used_by: tuple[str, ...]
     read_at: float | None
     is_stale: bool
+    old_disk: DataDisk | None = None
 
     @property
     def path(self) -> str:
@@ -51,7 +56,7 @@ class ClusterDisk(NamedTuple):
 
 
 def cluster_disks(state: ClusterState) -> list[ClusterDisk]:
-    return [disk for node in state.nodes.nodes for disk in _node_disks(state, node)]
+    return [disk for node in state.nodes.nodes for disk in _with_old_disks(state, node, _node_disks(state, node))]
 
 
 def unlisted_nodes(state: ClusterState) -> list[str]:
@@ -82,10 +87,33 @@ def _node_disks(state: ClusterState, node: NodeState) -> Iterator[ClusterDisk]:
         )
 
 
+def _with_old_disks(state: ClusterState, node: NodeState, listed: Iterable[ClusterDisk]) -> list[ClusterDisk]:
+    """They are recognized by their serial numbers, since a new disk in the same slot gets the device's name."""
+    disks = list(listed)
+    for old in troubled_disks(state, node.name):
+        if not old.status.awaits_replacement:
+            continue
+        identity = old.identity
+        disk = next((each for each in disks if _is_same_disk(each.device, identity)), None)
+        if disk is None:
+            device = BlockDevice(f"({old.key})", identity.size or None, identity.model, identity.serial)
+            disk = ClusterDisk(node.name, device, SmartData(device.path), (), (), None, is_stale=not node.online)
+        else:
+            disks.remove(disk)
+        status = ("critical" if old.status is DataDiskStatus.DEAD else "warn", old.status.label)
+        disks.append(disk._replace(status=status, used_by=old.volumes or (old.usage.use,), old_disk=old))
+    return disks
+
+
+def _is_same_disk(device: BlockDevice, identity: DiskIdentity) -> bool:
+    return device.serial == identity.serial if identity.serial else device.path == identity.path
+
+
 def _users(state: ClusterState, node: str, facts: MachineFacts, device: str) -> Iterator[str]:
     yield from (item.belongs_to or item.name for item in components_on_disk(state, node, facts, device))
     if ceph := state.state_of(CEPH):
-        yield from (osd.name for osd in ceph.osds if osd.node == node and device in osd.devices)
+        vacated = vacated_osds(state)
+        yield from (osd.name for osd in ceph.osds if osd.node == node and device in osd.devices and osd not in vacated)
     if drbd := state.state_of(DRBD):
         disk_or_partition = re.escape(device) + (r"(p\d+)?" if device[-1:].isdigit() else r"\d*")
         for resource in drbd.resources:

@@ -13,7 +13,7 @@ from nasclustergui.cluster.file_server.protection.actions import SHOW_DATA_ACTIO
 from nasclustergui.cluster.nodes.actions import node_actions
 from nasclustergui.cluster.search.index import SearchIndex
 from nasclustergui.cluster.services.actions import service_actions
-from nasclustergui.cluster.storage.actions import SHOW_DISKS_ACTION
+from nasclustergui.cluster.storage.actions import REPLACE_DISK_ACTION, SHOW_DISKS_ACTION
 from nasclustergui.core.actions import action_items
 from nasclustergui.core.bugs import as_nas_error, log_bug
 from nasclustergui.core.errors import Cancelled
@@ -56,6 +56,14 @@ def _stateless_items(state: ClusterState, _job: Job) -> Iterator[SearchItem]:
     keywords = "disks drives smart health serial number temperature wear"
     yield SearchItem(
         _("Disks"), SHOW_DISKS_ACTION, SearchKind.PAGE, "hard-drive", parent_name=_("Storage"), keywords=keywords
+    )
+    yield SearchItem(
+        _("Replace disk…"),
+        REPLACE_DISK_ACTION,
+        SearchKind.ACTION,
+        "replace",
+        parent_name=_("Storage"),
+        keywords="replace disk drive swap failed dead dying broken",
     )
     keywords = "slow activity top busiest processes load bottleneck"
     yield SearchItem(

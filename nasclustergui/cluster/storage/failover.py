@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from nasclustergui.cluster.failover_volumes import judge_volumes
 from nasclustergui.cluster.storage.model import DiskUse, SpaceBreakdown, StorageVolume, VolumeKind
+from nasclustergui.cluster.storage.replace_disk.inventory import vacated_osds
 from nasclustergui.core.failover_volumes import FAILOVER_COPIES, FAILOVER_POOL
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.objects import failover_volume_path, open_row_action_id
@@ -46,7 +47,8 @@ def failover_disk_uses(state: ClusterState) -> Iterator[DiskUse]:
     if ceph is None:
         return
     names = tuple(volume.name for volume in _volumes(state))
-    for osd in ceph.osds:
+    vacated = vacated_osds(state)
+    for osd in (osd for osd in ceph.osds if osd not in vacated):
         status = (DisplayState.STALE, _("Stale")) if CEPH.id in state.read_errors else _osd_status(osd)
         for device in osd.devices:
             yield DiskUse(osd.node, device, names, status, osd.used_fraction)

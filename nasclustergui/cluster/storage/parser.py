@@ -11,6 +11,7 @@ def add_commands(parser: ArgumentParser) -> None:
     commands = CommandGroup(subparsers, "nasclustergui.cluster.storage", add_common_options)
     commands.add_command("show", _("show the disks, the volumes on them, and the usable space"), "cli:show")
     _add_space_command(commands)
+    _add_replace_disk(commands)
 
 
 def _add_space_command(commands: CommandGroup) -> None:
@@ -24,3 +25,16 @@ def _add_space_command(commands: CommandGroup) -> None:
     questions.add_argument("--estimate", action="store_true", help=_("only show what the disks would gain"))
     text = _("only show which disks would add this much space (default: as much again)")
     questions.add_argument("--what-to-buy", nargs="?", const="", metavar="SIZE", help=text)
+
+
+def _add_replace_disk(commands: CommandGroup) -> None:
+    summary = _("replace a dead or dying disk, or continue doing so")
+    parser = commands.add_command("replace-disk", summary, "replace_disk.cli:replace_disk", runs_plan=True)
+    parser.add_argument("node", metavar="NODE", help=_("the node that has the disk"))
+    old_help = _("the old disk's serial number or device (default: the node's only faulty disk)")
+    parser.add_argument("disk", nargs="?", default="", metavar="DISK", help=old_help)
+    choice = parser.add_mutually_exclusive_group()
+    new_help = _("the new disk's serial number or device (default: the node's only blank disk)")
+    choice.add_argument("--new", default="", metavar="DISK", help=new_help)
+    take_out_help = _("only take the old disk out of service, so that the new one can have its slot")
+    choice.add_argument("--take-out", action="store_true", help=take_out_help)

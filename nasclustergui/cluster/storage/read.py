@@ -23,7 +23,7 @@ def storage_report(state: ClusterState) -> StorageReport:
     return StorageReport(
         spaces=tuple(filter(None, (failover_space(state), gluster_space(state, disks)))),
         volumes=storage_volumes(state),
-        disks=tuple(_storage_disk(disk, uses[disk.node, disk.device.path]) for disk in disks),
+        disks=tuple(_storage_disk(state, disk, uses[disk.node, disk.device.path]) for disk in disks),
         gaps=_gaps(state),
     )
 
@@ -32,8 +32,11 @@ def storage_volumes(state: ClusterState) -> tuple[StorageVolume, ...]:
     return (*failover_volumes(state), *gluster_volumes(state))
 
 
-def _storage_disk(disk: ClusterDisk, uses: Sequence[DiskUse]) -> StorageDisk:
+def _storage_disk(state: ClusterState, disk: ClusterDisk, uses: Sequence[DiskUse]) -> StorageDisk:
     """A disk without SMART data, such as a virtual one, is judged by what runs on it."""
+    if disk.old_disk is not None:
+        volumes = disk.old_disk.volumes or tuple(volume.name for volume in failover_volumes(state))
+        return StorageDisk(disk, disk.status, volumes)
     has_no_health = bool(uses) and disk.status[0] == DisplayState.UNKNOWN
     statuses = [use.status for use in uses]
     if not has_no_health:

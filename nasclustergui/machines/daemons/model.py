@@ -45,6 +45,7 @@ class NodeDaemons:
         has_nut: Whether Network UPS Tools are installed.
         missing_mounts: Where /etc/fstab mounts a cluster file system at boot, but none is mounted.
         node_list_revision: That of its copy of the cluster's node list, or 0 if it has none.
+        has_storage_service: Whether Ceph or GlusterFS is installed.
     """
 
     daemons: tuple[Daemon, ...] = ()
@@ -58,6 +59,7 @@ class NodeDaemons:
     missing_mounts: tuple[str, ...] = ()
     node_list_revision: int = 0
     has_no_gluster_peers: bool = False
+    has_storage_service: bool = False
 
     def daemons_of(self, service: str) -> tuple[Daemon, ...]:
         """Return the daemons of the service with this ID."""

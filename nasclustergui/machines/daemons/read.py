@@ -112,6 +112,7 @@ def parse_scan(node: str, result: Result, services: Sequence[ClusterService] = K
         awaits_start="@shutdown" in lines,
         has_no_gluster_peers="@no-peers" in lines,
         has_nut="@nut" in lines,
+        has_storage_service="@storage" in lines,
         missing_mounts=tuple(match[1] for line in lines if (match := _UNMOUNTED_LINE.fullmatch(line))),
         node_list_revision=next((int(match[1]) for line in lines if (match := _NODE_LIST_LINE.fullmatch(line))), 0),
     )

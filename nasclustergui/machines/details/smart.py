@@ -13,6 +13,7 @@ __all__ = [
     "assess_disks",
     "known_disk_file",
     "parse_smart",
+    "retired_disk_file",
 ]
 
 if TYPE_CHECKING:
@@ -24,6 +25,7 @@ if TYPE_CHECKING:
         assess_disks,
         known_disk_file,
         parse_smart,
+        retired_disk_file,
     )
 else:
     load_library_module("smart", globals())

@@ -54,7 +54,7 @@ _ANNOUNCE_UNITS = ("nascluster-announce.service", "nascluster-announce-wsd.servi
 _DNS_UNITS = ("nascluster-dns.service", "nascluster-dns.timer")
 _SMARTD_UNITS = ("nascluster-smartd.service", "nascluster-disk-health.service", "nascluster-disk-health.timer")
 _COLLECTOR_NAMES = (
-    *("bricks", "ceph_health", "certificates", "downtime", "failover_faults", "network", "runs"),
+    *("bricks", "ceph_health", "certificates", "downtime", "failed_disks", "failover_faults", "network", "runs"),
     *("share_alarms", "share_space", "split_brain", "updates", "ups", "virtual_ips"),
 )
 _PROBES_UNITS = ("nascluster-probes.service", "nascluster-probes.timer")
@@ -398,9 +398,9 @@ INSTALLED_PROBES = NodeProgram(
 METRICS_COLLECTORS = NodeProgram(
     name="collectors",
     title=N_("Metrics of bricks and virtual IPs"),
-    version=9,
+    version=10,
     own_files=lambda: _copies(
-        _COLLECTORS, "monitoring", "brick_disks.py", "recent_writes.py", *(f"{name}.py" for name in _COLLECTOR_NAMES)
+        _COLLECTORS, "monitoring", "recent_writes.py", *(f"{name}.py" for name in _COLLECTOR_NAMES)
     ),
     main_file=f"{_COLLECTORS}/bricks.py",
     paths=(_COLLECTORS,),
@@ -410,7 +410,7 @@ METRICS_COLLECTORS = NodeProgram(
 SMARTD = NodeProgram(
     name="smartd",
     title=N_("Disk health and self-tests"),
-    version=2,
+    version=3,
     own_files=lambda: {
         **_copies(_SMARTD, "monitoring", "disk_health.py"),
         f"{_SMARTD}/smart.sh": load_compact_script("machine", "sections.sh", "smart.sh"),

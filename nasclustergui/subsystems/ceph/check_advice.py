@@ -40,7 +40,7 @@ _ADVICE_BY_CODES = {
         N_("The copies on these OSDs are unavailable. Ceph rebuilds them elsewhere once the OSDs are marked out."),
         N_(
             "Check the node and the health of the OSD's disk. If the disk is sound, restart the OSD. "
-            "If it has failed, replace it: add a new disk as an OSD on the same node, and remove the old OSD."
+            "If it has failed, use “Replace disk…” on the Storage page."
         ),
         tab="osds",
     ),

@@ -8,6 +8,8 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import DASH, format_count, format_size
 from nasclustergui.subsystems.ceph.availability import is_clean
 from nasclustergui.subsystems.ceph.check_advice import CheckAdvice, advice_for
+from nasclustergui.subsystems.ceph.disk_terms import add_space_advice
+from nasclustergui.subsystems.ceph.failover_volumes import stores_only_failover_volumes
 from nasclustergui.subsystems.ceph.model import CephState, HealthCheck, Osd, Pool
 from nasclustergui.subsystems.ceph.placement import shortfall_advice
 
@@ -74,6 +76,8 @@ def check_advice(state: CephState, check: HealthCheck) -> CheckAdvice:
 
 def room_remedy(state: CephState) -> str:
     """Return how Ceph gets room. Where each node has a copy of the failover volumes, a single OSD gives them none."""
+    if stores_only_failover_volumes(state):
+        return add_space_advice()
     pool = state.pool(FAILOVER_POOL)
     if pool is None or pool.size < len({osd.host for osd in state.osds if osd.is_in}):
         return advice_for("OSD_FULL").remedy
@@ -85,6 +89,8 @@ def _down_osds_advice(state: CephState, advice: CheckAdvice) -> CheckAdvice:
     if not all(_can_rebuild(state, pool) for pool in state.pools):
         explanation = _("The copies on these OSDs are unavailable, and Ceph has no other place to rebuild them.")
         return advice._replace(explanation=explanation)
+    if state.pool(FAILOVER_POOL):  # The room that they need may keep Ceph from marking an OSD out.
+        return advice._replace(explanation=_("The copies on these OSDs are unavailable."))
     return advice
 
 

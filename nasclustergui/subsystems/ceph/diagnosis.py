@@ -12,7 +12,9 @@ from nasclustergui.core.probes import WORKSTATION, EndpointStatus, Probe, ProbeO
 from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.ceph.check_texts import osds_with_nodes
+from nasclustergui.subsystems.ceph.disk_terms import in_disk_terms
 from nasclustergui.subsystems.ceph.endpoints import osd_probes
+from nasclustergui.subsystems.ceph.failover_volumes import stores_only_failover_volumes
 from nasclustergui.subsystems.ceph.model import CephState, Osd
 from nasclustergui.subsystems.ceph.object_paths import ceph_path
 
@@ -29,7 +31,10 @@ def diagnose(
         return
     names = summarize_names(status.endpoint.name for status in pools)
     for problem in contact_problems(state, contact_osds(state, cluster, job), pools):
-        yield replace(problem, text=join_sentences(problem.text, _("Pools affected: {pools}.").format(pools=names)))
+        if stores_only_failover_volumes(state):
+            yield in_disk_terms(state, problem)
+        else:
+            yield replace(problem, text=join_sentences(problem.text, _("Pools affected: {pools}.").format(pools=names)))
 
 
 def contact_osds(state: CephState, cluster: Cluster, job: Job) -> Contacts:

@@ -13,6 +13,10 @@ FAILOVER_POOL_MIN_SIZE = 2
 _MIN_FENCE_SECONDS = timedelta(days=365).total_seconds()
 
 
+def stores_only_failover_volumes(state: CephState) -> bool:
+    return [pool.name for pool in state.pools if not pool.is_internal] == [FAILOVER_POOL]
+
+
 def is_failover_image(spec: str) -> bool:
     """Return whether "POOL/IMAGE" or "POOL/IMAGE@SNAPSHOT" is in the pool of the failover volumes."""
     return spec.startswith(f"{FAILOVER_POOL}/")

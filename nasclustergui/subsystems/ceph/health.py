@@ -11,6 +11,8 @@ from nasclustergui.subsystems.ceph.cephfs.health import is_damage_reported
 from nasclustergui.subsystems.ceph.check_advice import advice_for
 from nasclustergui.subsystems.ceph.check_texts import check_advice, check_title, placement_remedy, room_remedy
 from nasclustergui.subsystems.ceph.client_keys import key_problems
+from nasclustergui.subsystems.ceph.disk_terms import copies_advice, in_disk_terms
+from nasclustergui.subsystems.ceph.failover_volumes import stores_only_failover_volumes
 from nasclustergui.subsystems.ceph.features import feature_functions
 from nasclustergui.subsystems.ceph.manager_modules.health import is_explained_by_bcrypt, module_problems
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, HealthCheck, HealthStatus
@@ -43,6 +45,8 @@ def problems(state: CephState, unreachable: Collection[str] = ()) -> tuple[Probl
     found += _image_problems(state)
     for feature_problems in feature_functions("health", "problems"):
         found += feature_problems(state)
+    if stores_only_failover_volumes(state):
+        found = [in_disk_terms(state, problem) for problem in found]
     return tuple(sorted(found, key=lambda problem: (-problem.severity, -problem.urgency)))
 
 
@@ -63,9 +67,10 @@ def failover_pool_writes(state: CephState) -> Evidence:
         keys = ("ceph/check/OSD_FULL", "ceph/check/POOL_FULL")
         return Evidence(Observed.NO, _("Ceph is full, and takes no writes."), advice, keys)
     if is_blocked(state, pool):
-        reason = _("Some of the volume's placement groups in Ceph are inactive.")
+        reason = _("Too few of the volume's copies are online in Ceph.")
         keys = ("ceph/blocked", rule_problem_key(pool.crush_rule))
-        return Evidence(Observed.NO, reason, placement_remedy(state, [pool]), keys)
+        advice = copies_advice(state) if stores_only_failover_volumes(state) else placement_remedy(state, [pool])
+        return Evidence(Observed.NO, reason, advice, keys)
     placement = state.placement_groups_of(pool)
     if state.statistics_error or not placement:
         return Evidence(
@@ -112,7 +117,9 @@ def _check_problem(state: CephState, check: HealthCheck) -> Problem:
     advice = check_advice(state, check)
     nodes = _responsible_nodes(state, check.code)
     details = check.details[:2] or (check.summary,)
-    cause = _CAUSE_OF_CHECK.get(check.code)
+    causes = [f"ceph/check/{cause}"] if (cause := _CAUSE_OF_CHECK.get(check.code)) else []
+    if check.code == "PG_DEGRADED" and any("autoout" in osd.flags for osd in state.osds):
+        causes.append("ceph/unused-osds")
     return Problem(
         key=f"ceph/check/{check.code}",
         severity=health_check_severity(check),
@@ -124,7 +131,7 @@ def _check_problem(state: CephState, check: HealthCheck) -> Problem:
         urgency=Urgency.CAUSES_OTHER_PROBLEMS if check.code in _CAUSE_OF_CHECK.values() else Urgency.NORMAL,
         silenced_with_nodes=nodes,
         caused_by_nodes=nodes,
-        caused_by_problems=(f"ceph/check/{cause}",) if cause else (),
+        caused_by_problems=tuple(causes),
         silence_reason=_("This check is muted in Ceph.") if check.muted else "",
     )
 
@@ -198,7 +205,7 @@ def _unreported_monitor_problems(state: CephState) -> Iterator[Problem]:
 
 def _unreported_osd_problems(state: CephState) -> Iterator[Problem]:
     """Report the OSDs that OSD_DOWN leaves out. Ceph returns to HEALTH_OK once it has rebuilt a failed disk's data."""
-    osds = [osd for osd in state.osds if not osd.is_up and (not osd.is_in or "new" in osd.flags)]
+    osds = [osd for osd in state.osds if osd.is_unused]
     if not osds:
         return
     has_failed = any("autoout" in osd.flags for osd in osds)
@@ -210,6 +217,7 @@ def _unreported_osd_problems(state: CephState) -> Iterator[Problem]:
         advice=(_("Start, replace or remove these OSDs."),),
         action=_details_action("osds"),
         subject="Ceph",
+        urgency=Urgency.CAUSES_OTHER_PROBLEMS if has_failed else Urgency.NORMAL,
         caused_by_nodes=tuple(sorted({osd.node for osd in osds})) if all(osd.node for osd in osds) else (),
     )
 

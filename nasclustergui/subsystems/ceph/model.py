@@ -140,6 +140,8 @@ class Osd:
         devices: Its disks, such as "/dev/sdb".
         flags: Flags such as "noout", "nearfull" or "full" that are set for this OSD itself.
         inherited_flags: Those of its device class and of all CRUSH buckets above it.
+        disk_id: Ceph's name of its only disk, "VENDOR_MODEL_SERIAL". Like `devices` and `disk_size`, it is from the
+            OSD's last start.
         listeners: Its addresses for clients. `cluster_listeners` are those for other OSDs.
     """
 
@@ -162,10 +164,17 @@ class Osd:
     latency_ms: int | None = None
     listeners: tuple[Listener, ...] = ()
     cluster_listeners: tuple[Listener, ...] = ()
+    disk_id: str = ""
+    disk_size: int = 0
 
     @property
     def name(self) -> str:
         return f"osd.{self.id}"
+
+    @property
+    def is_unused(self) -> bool:
+        """Whether it is down, but Ceph's health status ignores that."""
+        return not self.is_up and (not self.is_in or "new" in self.flags)
 
     @property
     def used_fraction(self) -> float | None:

@@ -9,7 +9,7 @@ from nasclustergui.core.units import format_percent
 from nasclustergui.subsystem import NodeComponent
 from nasclustergui.subsystems.ceph.badges import osd_badge
 from nasclustergui.subsystems.ceph.columns import daemon_entries
-from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.ceph.model import CephState, Osd
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
 
@@ -21,7 +21,7 @@ def node_components(state: CephState, _profile: Profile) -> Iterator[NodeCompone
             yield _component(daemon.node, daemon.name, daemon.badge, icon="server")
     for osd in state.osds:
         if osd.node:
-            yield _component(osd.node, osd.name, osd_badge(osd), icon="hard-drive")._replace(
+            yield _osd_component(osd)._replace(
                 device=next(iter(osd.devices), ""),
                 usage_text="" if osd.used_fraction is None else format_percent(100 * osd.used_fraction),
                 outage_affects_users=osd.is_in,
@@ -33,6 +33,14 @@ def node_components(state: CephState, _profile: Profile) -> Iterator[NodeCompone
         for spec, device in devices.items():
             badge = StatusBadge(DisplayState.OK, _("Mapped"), device)
             yield _component(host.node, spec, badge, icon="disc")._replace(stale=bool(host.error))
+
+
+def _osd_component(osd: Osd) -> NodeComponent:
+    """A node has not recovered just because Ceph has given up waiting for its disk."""
+    component = _component(osd.node, osd.name, osd_badge(osd), icon="hard-drive")
+    if not osd.is_up and (osd.is_in or "autoout" in osd.flags):
+        return component._replace(node_severity=DisplayState.WARNING, status_text=_("Disk offline"), status_detail="")
+    return component._replace(status_text=_("Disk full"), status_detail="") if "full" in osd.flags else component
 
 
 def _component(node: str, name: str, badge: StatusBadge, icon: str) -> NodeComponent:

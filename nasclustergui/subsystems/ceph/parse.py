@@ -279,7 +279,14 @@ def _osds(answers: QueryResults, locator: NodeLocator) -> Iterator[Osd]:
             latency_ms=latencies.get(osd_id) if entry["up"] else None,
             listeners=messenger_listeners(entry["public_addrs"]) if entry["up"] else (),
             cluster_listeners=messenger_listeners(entry["cluster_addrs"]) if entry["up"] else (),
+            disk_id=_only_disk_id(metadata.get("device_ids", "")),
+            disk_size=int(metadata.get("bluestore_bdev_size", 0)),
         )
+
+
+def _only_disk_id(device_ids: str) -> str:
+    """Ceph lists them as "sdb=ID,nvme0n1=ID"."""
+    return "" if "," in device_ids else device_ids.partition("=")[2]
 
 
 def _inherited_flags(osd_map: Any, location: Mapping[str, str], device_class: str) -> frozenset[str]:

@@ -23,6 +23,7 @@ MODULE_TOPICS = {
     "cluster.activity": "nodes#why-is-it-slow",
     "cluster.discovery.etcd_tls_dialog": "connect",
     "cluster.storage": "disks-and-space",
+    "cluster.storage.replace_disk": "replace-disk",
     "cluster.drift": "drift",
     "cluster.impact": "overview#simulate-failures",
     "cluster.incident": "incident-bundle",

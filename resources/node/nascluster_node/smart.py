@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 JsonRow = Mapping[str, Any]
 
 KNOWN_DISKS_DIRECTORY = "/var/lib/nascluster-smartd/disks"
+RETIRED_DISKS_DIRECTORY = "/var/lib/nascluster-smartd/retired"
 DETACHABLE_TRANSPORTS = ("usb", "iscsi")
 WORN_PERCENT = 90
 NVME_TEMPERATURE_BIT = 2  # the temperature bit of NVMe's critical warning
@@ -109,6 +110,7 @@ class SmartData:
         logged_errors: Number of entries in the error log.
         smartctl_message: smartctl's message if it could not read the disk.
         self_test_failed: Whether a self-test has failed, and no extended one has passed since; None without a log.
+        is_retired: Whether it has been replaced and only waits to be pulled, so that its faults raise no alert.
     """
 
     device: str
@@ -132,6 +134,7 @@ class SmartData:
     logged_errors: int | None = None
     smartctl_message: str = ""
     self_test_failed: bool | None = None
+    is_retired: bool = False
 
     @property
     def fault(self) -> DiskFault | None:
@@ -208,8 +211,16 @@ class DiskAssessment(NamedTuple):
     files_to_delete: tuple[str, ...]
 
 
+def _file_name(serial: str) -> str:
+    return re.sub(r"[^A-Za-z0-9_-]", "_", serial)
+
+
 def known_disk_file(serial: str) -> str:
-    return f"{KNOWN_DISKS_DIRECTORY}/{re.sub(r'[^A-Za-z0-9_-]', '_', serial)}.json"
+    return f"{KNOWN_DISKS_DIRECTORY}/{_file_name(serial)}.json"
+
+
+def retired_disk_file(serial: str) -> str:
+    return f"{RETIRED_DISKS_DIRECTORY}/{_file_name(serial)}"
 
 
 def assess_disks(sections: Sequence[tuple[str, str]]) -> DiskAssessment:
@@ -223,12 +234,17 @@ def assess_disks(sections: Sequence[tuple[str, str]]) -> DiskAssessment:
     known = {
         reading: parse_smart(reading.device, reading.output) for reading in _known_readings(texts.get("known", ""))
     }
+    retired = texts.get("retired", "").split()
+    known = {reading: disk for reading, disk in known.items() if _file_name(disk.serial) not in retired}
     absent = dict(known)
     disks: list[SmartData] = []
     to_store: dict[str, DiskReading] = {}
     new_disks: dict[str, str] = {}  # The device by serial number. A disk can have several devices.
     for reading in _current_readings(sections):
         disk = parse_smart(reading.device, reading.output)
+        if _file_name(disk.serial or reading.kernel_serial) in retired:
+            disks.append(replace(disk, is_retired=True))
+            continue
         earlier = next((each for each, data in known.items() if _is_same_disk(reading, disk, each, data)), None)
         judged = disk
         if earlier is not None:

@@ -19,7 +19,7 @@ _ENDING = r"\bagain\W*$|\bno longer\b|\b(is|are) back\b|\b(has|have) (ended|rele
 _ADVICE = r"^(if|when|once|until|before|check|grow|delete|raise|replace|start|remove|reboot|add|run|then|free|use)\b"
 _CONDITION = r" (until|unless|if|once) .*"
 _NO_BACKUP = r"\bno backup\b(?! of the cluster's configuration)|\bnot backed up\b|\bnever been backed up\b"
-_DEAD_DISK = r"(?=.*\b(disks?|osds?)\b).*\b(fail\w*|down|dead|died|lost|stopped)\b"
+_DEAD_DISK = r"(?=.*\b(disks?|osds?)\b).*\b(fail\w*|down|offline|dead|died|lost|stopped)\b"
 
 
 class Claim(Enum):
@@ -32,7 +32,7 @@ class Claim(Enum):
     HAS_SPACE = r"\b(has|have) (enough |free )?(space|room)\b(?! for metadata).*\bagain|no longer nearly full"
     NOT_FULL = r"no longer (full|at (its|the) (size )?limit)|below (its|the) (size )?limit again"
     NODE_BACK = r"\bnode\d+ is back"
-    CEPH_WELL = r"ceph's serious fault has ended|ceph is healthy"
+    CEPH_WELL = r"ceph's serious fault has ended|ceph is (healthy|no longer full)|all data can be accessed again"
     ALL_COPIES = r"^all copies are online|\bhas all copies"
     DISK_WELL = r"(?=.*\b(disks?|osds?)\b).*(no longer (has a fault|down)|\b(up|runs?|works?|online) again|is back)"
 
@@ -108,7 +108,9 @@ def reports_dead_disk(sentence: str) -> bool:
 
 
 def reports_standing_warning(mail: Mail) -> bool:
-    return any(_reports(rf"{STANDING_WARNING}|OSDMAP_FLAGS", sentence) for sentence in mail_statements(mail))
+    return any(
+        _reports(rf"{STANDING_WARNING}|OSDMAP_FLAGS|flags suspend", sentence) for sentence in mail_statements(mail)
+    )
 
 
 def denies_backup(sentence: str) -> bool:

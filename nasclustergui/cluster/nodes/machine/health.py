@@ -88,7 +88,7 @@ def _file_system_problems(state: ClusterState, node: str, facts: MachineFacts) -
 
 def _disk_problems(state: ClusterState, node: str, reading: MachineDetails, smart: SmartData) -> Iterator[Problem]:
     fault = smart.fault
-    if fault is None:
+    if fault is None or smart.is_retired:
         return
     components = components_on_disk(state, node, reading.facts, smart.device)
     findings = findings_text(smart)

@@ -8,6 +8,7 @@ from PySide6.QtCore import QObject, QTimer, Signal
 from nasclustergui.cluster.disks.alerts import disk_alerts
 from nasclustergui.cluster.nodes.machine.health import disk_errors
 from nasclustergui.core.job import Job
+from nasclustergui.machines.block_devices.data_disks import NodeDataDisks
 from nasclustergui.machines.details.model import MachineDetails
 from nasclustergui.machines.details.read import MachineInspector
 from nasclustergui.session.state import ClusterState
@@ -63,10 +64,12 @@ class MachineMonitor(QObject):
         for node in state.nodes.nodes:
             if node.online:
                 unreadable = (item.mount for item in node.filesystems if item.is_unreadable)
-                errors = (*disk_errors(state, node.name), *unreadable)
+                usages = state.discovery.data_disks.get(node.name, NodeDataDisks()).usages
+                changing = [usage for usage in usages if usage.condition.is_dead or usage.replacement]
+                errors = (*disk_errors(state, node.name), *unreadable, *changing)
                 self._read_on_change(node.name, "facts", errors, self._inspector.read_facts)
                 faults = (alert.labels for alert in alerts if alert.subject == node.name)
-                self._read_on_change(node.name, "disks", faults, self._inspector.read_smart)
+                self._read_on_change(node.name, "disks", (*faults, *changing), self._inspector.read_smart)
 
     def _read_on_change(
         self, name: str, part: str, symptoms: Iterable[object], work: Callable[[str, Job], None]

@@ -1,5 +1,6 @@
 """The preconditions and postconditions of OSD plans."""
 
+import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -7,17 +8,24 @@ from typing import Any
 from nasclustergui.core.check import Check
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError, PlanOutdated
+from nasclustergui.core.events import Resolution
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.patience import Obstacle, Patience
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import PostconditionUnsatisfiable
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.ceph.manager import CephManager
+from nasclustergui.subsystems.ceph.osds.filling import filling_obstacle
+from nasclustergui.subsystems.ceph.osds.safety import reason_against_giving_up
 from nasclustergui.subsystems.ceph.verification import describe_differences, does_not_exist_text, still_exists_text
 
 _POLL_SECONDS = 3.0
+_SETTLED_POLLS = 6  # The manager's view of the placement groups lags behind a change of the map.
+_PEERING_SECONDS = 60.0  # After an OSD has stopped, the others first agree on what they have.
+_WEIGHT_PRECISION = 1e-4
 _OSD_ROOT = "/var/lib/ceph/osd"
 
 
@@ -123,3 +131,61 @@ class OsdUpOnDisk(Check[CephManager], postcondition="osd.up_on_disk"):
         list_units = shell(load_compact_script("ceph", "osd_units.sh"), self.disk, _OSD_ROOT).as_side_effect_free()
         _raise_if_all_failed(node, node.run(list_units, job).stdout.split(), job)
         return _("No running OSD uses this disk.")
+
+
+class OsdDispensable(OsdCheck, precondition="osd.dispensable"):
+    """It is still the same OSD, and the others have everything that it has."""
+
+    def find_difference(self, manager: CephManager, step: Step, job: Job) -> str:
+        deadline = time.monotonic() + _PEERING_SECONDS
+        while True:
+            state = manager.read(job)
+            osd = state.osd(self.osd)
+            if osd is None or osd.uuid != self.uuid:
+                return does_not_exist_text(f"osd.{self.osd}")
+            reason = reason_against_giving_up(state, osd)
+            if not reason or osd.is_up or time.monotonic() > deadline:
+                return reason
+            job.sleep(_POLL_SECONDS)
+
+
+@dataclass(frozen=True)
+class OsdHasCrushWeight(Check[CephManager], postcondition="osd.has_crush_weight"):
+    osd: int
+    weight: str
+
+    def find_difference(self, manager: CephManager, step: Step, job: Job) -> str:
+        osd = manager.read(job).osd(self.osd)
+        if osd is None:
+            return does_not_exist_text(f"osd.{self.osd}")
+        if abs(osd.crush_weight - float(self.weight)) < _WEIGHT_PRECISION:
+            return ""
+        return describe_differences({"crush_weight": self.weight}, {"crush_weight": f"{osd.crush_weight:.5f}"})
+
+
+@dataclass(frozen=True)
+class DiskFilled(Check[CephManager], precondition="osd.disk_filled"):
+    """The OSD on the disk runs, and Ceph has nothing left to copy. The check waits for that while there is progress."""
+
+    disk: str
+    node: str
+
+    def find_difference(self, manager: CephManager, step: Step, job: Job) -> str:
+        patience = Patience()
+        settled_polls = 0
+        while True:
+            try:
+                state = manager.read(job)
+                obstacle = filling_obstacle(state, self.node, self.disk)
+                progress = state.recovery.progress if state.recovery.pending_objects else None
+            except NasError as error:
+                obstacle = Obstacle(str(error), Resolution.AUTOMATIC)
+                progress = None
+            settled_polls = 0 if obstacle else settled_polls + 1
+            if settled_polls == _SETTLED_POLLS:
+                return ""
+            if obstacle is not None:
+                job.report_progress(obstacle.text, progress)
+                if patience.has_run_out(obstacle):
+                    raise NasError(obstacle.text, hint=obstacle.stop_reason)
+            job.sleep(_POLL_SECONDS)

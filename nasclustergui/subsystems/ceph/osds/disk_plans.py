@@ -66,7 +66,7 @@ def plan_add_osds(
     for survey in surveys:
         named = dict.fromkeys(survey.require_device(name) for name in disks.get(survey.node, ()))
         if devices := [device for device in named if not has_osd(state, survey.node, device)]:
-            steps += (_create_step(state, survey, device) for device in devices)
+            steps += (create_osd_step(state, survey, device) for device in devices)
             osds = [osd for osd in state.osds if osd.node == survey.node]
             # The successor of a failed disk is never refused.
             require_memory(survey, len(devices) if len(devices) > sum(not osd.is_up for osd in osds) else 0)
@@ -97,7 +97,10 @@ def has_osd(state: CephState, node: str, device: SurveyedDevice) -> bool:
     return is_listed and device.state is not DeviceState.BLANK
 
 
-def _create_step(state: CephState, survey: DiskSurvey, device: SurveyedDevice) -> Step:
+def create_osd_step(
+    state: CephState, survey: DiskSurvey, device: SurveyedDevice, *, successor_of: Osd | None = None
+) -> Step:
+    """With `successor_of`, which must be destroyed by then, the OSD takes its ID and its place in the CRUSH map."""
     names = {"disk": device.path, "node": survey.node}
     check_preparable(survey, device)
     if device.state is not DeviceState.BLANK:
@@ -107,10 +110,11 @@ def _create_step(state: CephState, survey: DiskSurvey, device: SurveyedDevice) -
             _("{disk} on {node} is smaller than {size}.").format(**names, size=units.format_size(MIN_OSD_BYTES))
         )
     mode = "lvm" if survey.supports_thin else "raw"  # LVM needs the kernel's device-mapper.
+    place = (str(successor_of.id), f"{successor_of.crush_weight:.5f}", successor_of.host) if successor_of else ()
     command = guarded_disk_command(
         load_compact_script("ceph", "raw_osd.sh", "create_osd.sh"),
         device,
-        (state.fsid, mode, min(device.udev_symlinks, default=device.path)),
+        (state.fsid, mode, min(device.udev_symlinks, default=device.path), *place),
         fail_if_reattached=not (device.serial or device.wwn),
     )
     is_up = OsdUpOnDisk(**names).as_postcondition(
@@ -136,21 +140,12 @@ def plan_remove_osd(state: CephState, name: str, cluster: str) -> Plan:
     )
     if reason := reason_against_emptying(state, osd):
         raise InvalidInput(reason, hint=state.statistics_error or _("Add another OSD first."))
-    is_safe = OsdSafeToDestroy(osd.id, osd.uuid, osd.node)
-    drain = replace(
-        mark_out_step(state, osd),
-        title=_("Mark {osd} out and wait until its data has moved").format(osd=osd.name),
-        background_task=is_safe.precondition_name,
-        driver_args=to_args(is_safe),
-    ).with_postconditions(verified_by_task_waiter(_("{osd} is safe to destroy").format(osd=osd.name)))
-    if osd.is_up:
-        drain = with_preconditions(drain, OsdOnNode(osd.id, osd.uuid, osd.node))
     consequences = [
         data_movement_notice(state),
         Consequence(Severity.INFO, _("The disk is not erased"), _("To reuse it, wipe it on the node's Disks tab.")),
     ]
     is_reachable = osd.is_up or any(host.node == osd.node and not host.error for host in state.hosts)
-    steps = [drain, *emptied_osd_steps(state, osd, is_reachable=is_reachable)]
+    steps = [drain_osd_step(state, osd), *emptied_osd_steps(state, osd, is_reachable=is_reachable)]
     if not is_reachable:
         consequences.insert(0, _remaining_files_warning(osd))
     return Plan(
@@ -166,6 +161,17 @@ def plan_remove_osd(state: CephState, name: str, cluster: str) -> Plan:
     )
 
 
+def drain_osd_step(state: CephState, osd: Osd) -> Step:
+    is_safe = OsdSafeToDestroy(osd.id, osd.uuid, osd.node)
+    drain = replace(
+        mark_out_step(state, osd),
+        title=_("Mark {osd} out and wait until its data has moved").format(osd=osd.name),
+        background_task=is_safe.precondition_name,
+        driver_args=to_args(is_safe),
+    ).with_postconditions(verified_by_task_waiter(_("{osd} is safe to destroy").format(osd=osd.name)))
+    return with_preconditions(drain, OsdOnNode(osd.id, osd.uuid, osd.node)) if osd.is_up else drain
+
+
 def emptied_osd_steps(state: CephState, osd: Osd, *, is_reachable: bool) -> list[Step]:
     """Return the steps that stop and purge an OSD which is out. `is_reachable` refers to its node."""
     # Without --force, Ceph itself checks once more that no data depends on the OSD.
@@ -175,7 +181,7 @@ def emptied_osd_steps(state: CephState, osd: Osd, *, is_reachable: bool) -> list
     purge = with_preconditions(purge, OsdSafeToDestroy(osd.id, osd.uuid, osd.node)).with_postconditions(
         OsdAbsent(osd.id, osd.uuid, osd.node).as_postcondition(_("{name} no longer exists").format(name=osd.name))
     )
-    return [_stop_step(osd), purge, _release_step(osd)] if is_reachable else [purge]
+    return [stop_osd_step(osd), purge, release_osd_step(osd)] if is_reachable else [purge]
 
 
 def _remaining_files_warning(osd: Osd) -> Consequence:
@@ -189,7 +195,7 @@ def _remaining_files_warning(osd: Osd) -> Consequence:
     )
 
 
-def _stop_step(osd: Osd) -> Step:
+def stop_osd_step(osd: Osd) -> Step:
     return Step(
         title=_("Stop and disable {osd}").format(osd=osd.name),
         node=require_osd_node(osd),
@@ -200,7 +206,7 @@ def _stop_step(osd: Osd) -> Step:
     )
 
 
-def _release_step(osd: Osd) -> Step:
+def release_osd_step(osd: Osd) -> Step:
     link = f"/var/lib/ceph/osd/ceph-{osd.id}/block"
     return Step(
         title=_("Release the disk of {osd}").format(osd=osd.name),

@@ -5,10 +5,12 @@ import re
 from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.failover_volumes import NEARFULL_RATIO, usable_bytes
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.subsystems.ceph.availability import pool_availability
-from nasclustergui.subsystems.ceph.model import CephState, Osd
+from nasclustergui.subsystems.ceph.availability import is_clean, pool_availability
+from nasclustergui.subsystems.ceph.model import CephState, Osd, PlacementGroups
 from nasclustergui.subsystems.ceph.reservation import claimed_bytes, volume_disks
 from nasclustergui.subsystems.ceph.verification import does_not_exist_text
+
+_SOURCELESS_STATES = frozenset({"down", "incomplete", "recovery_unfound", "backfill_unfound"})
 
 
 def require_osd(state: CephState, name: str) -> Osd:
@@ -50,6 +52,29 @@ def reason_against_stopping(state: CephState, osd: Osd) -> str:
     pools = [name for name, outcome in outcomes.items() if outcome.blocked_pgs or outcome.uncertain_pgs]
     text = _("Without {osd}, I/O may stop in these pools: {pools}.")
     return text.format(osd=osd.name, pools=summarize_names(pools)) if pools else ""
+
+
+def reason_against_giving_up(state: CephState, osd: Osd) -> str:
+    """Return why the copies on the OSD may still be needed, or "". One that runs is needed while any is missing."""
+    placement = state.placement_groups
+    unknown = _("It is not known yet whether the other copies are complete.")
+    if state.statistics_error or (state.pools and not placement):
+        return unknown
+    if osd.is_up:
+        are_complete = all(is_clean(state, groups) for groups in placement if osd.id in groups.acting)
+        is_needed = not are_complete or bool(reason_against_stopping(state, osd))
+        return _("The other copies are not complete, so this disk is still needed.") if is_needed else ""
+    has_unfound = any(check.code == "OBJECT_UNFOUND" for check in state.checks)
+    if has_unfound or any(_lacks_source(state, groups) for groups in placement):
+        return _("Some data has no current copy online, and may be only on this disk.")
+    # Groups that have peered but have too few copies to serve clients still recover.
+    have_peered = all(groups.states & {"active", "peered"} and "stale" not in groups.states for groups in placement)
+    return "" if have_peered else unknown
+
+
+def _lacks_source(state: CephState, groups: PlacementGroups) -> bool:
+    is_abandoned = bool(groups.acting) and groups.acting.isdisjoint(state.running_osd_ids)
+    return is_abandoned or not groups.states.isdisjoint(_SOURCELESS_STATES)
 
 
 def reason_against_emptying(state: CephState, osd: Osd) -> str:

@@ -184,11 +184,14 @@ class BrickDiagnosis:
     is_geo_replicating: bool = False
 
     @property
+    def own_mount(self) -> MountEntry | None:
+        """The brick's own file system, if that is mounted."""
+        return None if self.storage.on_system_disk or self.storage.mount_missing else self.storage.mount
+
+    @property
     def failed_mount(self) -> MountEntry | None:
         """The brick's own file system, if it has failed and is still mounted."""
-        has_failed = self.fault in (BrickFault.DISK_ERRORS, BrickFault.READ_ONLY)
-        is_own = not (self.storage.on_system_disk or self.storage.mount_missing)
-        return self.storage.mount if has_failed and is_own else None
+        return self.own_mount if self.fault in (BrickFault.DISK_ERRORS, BrickFault.READ_ONLY) else None
 
     @property
     def failed(self) -> bool:

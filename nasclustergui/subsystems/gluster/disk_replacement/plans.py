@@ -397,10 +397,11 @@ def plan_unmount(
     *,
     only_good_copy: OnlyGoodCopy | None = None,
     accepted_risks: validation.AcceptedRisks | None = None,
+    even_if_working: bool = False,
 ) -> Plan:
     """Plan stopping the bricks of all volumes on a failed disk, and unmounting it so that it can be pulled."""
     own_volume, own_brick = validation.find_diagnosed_brick(state, diagnosis)
-    mount = diagnosis.failed_mount
+    mount = diagnosis.own_mount if even_if_working else diagnosis.failed_mount
     if mount is None:
         text = _("{brick} has no failed disk to unmount.").format(brick=own_brick.name)
         raise InvalidInput(text, hint=diagnosis.description)

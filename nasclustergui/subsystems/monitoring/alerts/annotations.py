@@ -48,9 +48,9 @@ def _builtin_texts(rule: AlertRule, record: BuiltinRule) -> dict[str, str]:
     advice = _with_labels(message.advice) if message.advice and not has_own_note else escape_template(rule.note)
     for variant in reversed(message.variants):
         if variant.event:
+            particulars = message.particulars if variant.ending else labels + message.particulars
             event = _either(variant.condition, _with_labels(variant.event), event)
-        if variant.event and not variant.keeps_detail:
-            detail = _either(variant.condition, _sentence(variant.event, labels + message.particulars), detail)
+            detail = _either(variant.condition, _sentence(variant.event, particulars), detail)
         if variant.advice and not has_own_note:
             advice = _either(variant.condition, variant.advice, advice)
     texts = {"event": event, "detail": detail, "risk": message.risk, "advice": advice}
@@ -66,9 +66,15 @@ def _ending_texts(record: BuiltinRule, labels: str) -> dict[str, str]:
         "{{ if eq (print .Labels) (print $labels) }}{{ $recovered = true }}{{ end }}{{ end }}"
     )
     no_recovery = _("No recovery was observed. What the alert was about has been removed, or is no longer checked.")
+    ending = _with_labels(message.ending)
+    ending_detail = _sentence(message.ending, labels)
+    for variant in reversed(message.variants):
+        if variant.ending:
+            ending = _either(variant.condition, _with_labels(variant.ending), ending)
+            ending_detail = _either(variant.condition, _sentence(variant.ending), ending_detail)
     choices = {
-        "resolved_event": (_with_labels(message.ending), _with_labels(unobserved)),
-        "resolved_detail": (_sentence(message.ending, labels), _sentence(unobserved, labels)),
+        "resolved_event": (ending, _with_labels(unobserved)),
+        "resolved_detail": (ending_detail, _sentence(unobserved, labels)),
         "resolved_advice": (_advice_after_recovery(), no_recovery),
     }
     return {name: find_recovery + _either("$recovered", *texts) for name, texts in choices.items()}

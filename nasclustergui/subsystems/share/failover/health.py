@@ -253,7 +253,7 @@ def _pool_problems(state: ShareState) -> Iterator[Problem]:
     promised = sum(volume.size for volume in volumes)
     if pool is None or promised <= pool.stored + pool.available:
         return
-    text = _("They may grow to {promised}, but the pool holds only {capacity}. When it is full, all of them hang.")
+    text = _("They may grow to {promised}, but the disks hold only {capacity}. When those are full, all volumes hang.")
     yield Problem(
         key="share/failover-pool/space",
         severity=Severity.WARN,

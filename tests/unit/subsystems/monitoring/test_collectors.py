@@ -1,4 +1,4 @@
-"""The collectors for the network, downtimes, Ceph, certificates, failover volumes and the disks of bricks."""
+"""The collectors for the network, downtimes, Ceph, certificates and failover volumes."""
 
 import json
 import os
@@ -130,26 +130,3 @@ def test_holder_reports_the_faults_of_a_failover_volume(tmp_path: Path) -> None:
             'scrubbed_timestamp_seconds{volume="fast"} 77\n',
         ]
         assert list(script.volume_samples("new")) == []
-
-
-def test_disk_of_an_offline_brick_is_named_even_after_it_is_gone(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    device = tmp_path.stat().st_dev
-    volume = {"name": "vg-brick", "maj:min": f"{os.major(device)}:{os.minor(device)}"}
-    disks = [
-        {"name": "sda", "maj:min": "999:0", "model": "Other", "serial": "A1"},
-        {"name": "sdb", "maj:min": "999:16", "model": "WD40 ", "serial": "WX12", "children": [volume]},
-    ]
-    sample = 'nascluster_brick_disk_failed{brick="b",disk="WD40, S/N:WX12"}'
-    with node_script("monitoring", "brick_disks") as script:
-        monkeypatch.setattr(script.metrics, "DIRECTORY", tmp_path)
-        script.list_disks = lambda: disks
-        assert script.disk_samples({"b": (str(tmp_path), "4711")}) == []
-        assert script.disk_samples({"b": (str(tmp_path), "")}) == [f"{sample} 0\n"]
-        disks.pop()
-        assert script.disk_samples({"b": (str(tmp_path), "")}) == [f"{sample} 1\n"]
-        script.returns_io_errors = lambda _path: True
-        assert script.disk_samples({"c": (str(tmp_path), "")}) == [
-            'nascluster_brick_disk_failed{brick="c",disk=""} 1\n'
-        ]

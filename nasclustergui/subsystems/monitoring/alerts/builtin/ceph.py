@@ -15,9 +15,11 @@ from nasclustergui.subsystems.monitoring.alerts.builtin.record import (
 )
 from nasclustergui.subsystems.monitoring.alerts.builtin.shared import (
     A_VOLUME_IS_UNSERVED,
+    FAILED_DISK,
     NODE_AWAY,
     SERVICES_ARE_MOVING,
     VOLUME_UNSERVED,
+    listed,
 )
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 from nasclustergui.subsystems.monitoring.model import AlertRule
@@ -53,6 +55,7 @@ _WARNING_QUERY = (
 )
 _OSDS_BY_HOST = "max by (host, osd) (nascluster_ceph_osd_down)"  # Every monitor's node reports all of them.
 _OSDS = f'max by ({NODE_LABEL}, osd) (label_replace({_OSDS_BY_HOST}, "{NODE_LABEL}", "$1", "host", "(.*)"))'
+_DISK_OF_OSD = f'query (printf `{FAILED_DISK}{{osd=%q,disk!=""}}` (print $labels.osd))'
 _OSD_DOWN_IS_MUTED = 'on () nascluster_ceph_muted{code="OSD_DOWN"}'
 _SOMETHING_IS_DOWN = f"({NODE_AWAY} or {VOLUME_UNSERVED} or nascluster_ceph_osd_down == 1)"
 _RESPONDS = "on () nascluster_ceph_responds == 1"
@@ -64,8 +67,58 @@ def _code(codes: str) -> tuple[tuple[str, str], ...]:
     return (("code", codes),)
 
 
+def _variant(codes: str, event: str, ending: str, advice: str = "") -> MessageVariant:
+    """Put a health check into words that need no knowledge of Ceph."""
+    return MessageVariant(f'match "^({codes})$" (print $labels.code)', event=event, ending=ending, advice=advice)
+
+
+def _add_space_advice() -> str:
+    return _("Add disks with “Add space…” on the Storage page.")
+
+
+def _error_variants() -> tuple[MessageVariant, ...]:
+    return (
+        _variant(FULL_CODES, _("Ceph is full, and blocks writes"), _("Ceph is no longer full"), _add_space_advice()),
+        _variant("PG_AVAILABILITY", _("too few copies of some data are online"), _("all data can be accessed again")),
+        _variant(
+            "PG_DAMAGED|OSD_SCRUB_ERRORS",
+            _("some copies in Ceph are damaged"),
+            _("no copy in Ceph is damaged any more"),
+        ),
+        _variant("PG_RECOVERY_FULL", _("copies wait for room on a disk"), _("copies no longer wait for room")),
+    )
+
+
+def _warning_variants() -> tuple[MessageVariant, ...]:
+    return (
+        _variant(
+            "OSD_NEARFULL", _("a disk of Ceph is nearly full"), _("Ceph's disks have space again"), _add_space_advice()
+        ),
+        _variant(
+            "PG_BACKFILL_FULL",
+            _("copies wait for room on a disk"),
+            _("copies no longer wait for room"),
+            _add_space_advice(),
+        ),
+        _variant(
+            "SLOW_OPS|BLUESTORE_SLOW_OP_ALERT|OSD_SLOW_PING_TIME_.*",
+            _("a disk or the network of Ceph is slow"),
+            _("Ceph is no longer slow"),
+        ),
+        _variant(
+            "PG_NOT_(DEEP_)?SCRUBBED",
+            _("the check of the copies in Ceph is overdue"),
+            _("Ceph has checked its copies again"),
+        ),
+        _variant(
+            "OSDMAP_FLAGS|OSD_FLAGS",
+            _("flags suspend some of Ceph's work"),
+            _("no flag suspends Ceph's work any more"),
+        ),
+    )
+
+
 def ceph_rules() -> Iterator[BuiltinRule]:
-    is_full = f'match "^({FULL_CODES})$" (print $labels.code)'
     yield BuiltinRule(
         rule=AlertRule(
             "ceph-error",
@@ -81,7 +134,7 @@ def ceph_rules() -> Iterator[BuiltinRule]:
             ending=_("Ceph's serious fault has ended"),
             risk=_("Data in Ceph may be unavailable or damaged."),
             labels=("code",),
-            variants=(MessageVariant(is_full, event=_("Ceph is full, and blocks writes")),),
+            variants=_error_variants(),
         ),
         problems=(
             ProblemKeys(f"ceph/check/(?!({FULL_CODES})$){{code}}", only_if_critical=True),
@@ -109,22 +162,27 @@ def ceph_rules() -> Iterator[BuiltinRule]:
             threshold=0,
             for_seconds=120,
             severity=Severity.CRITICAL,
-            note=_("Check the disk under Nodes → Disks. Replace it if it has failed, and otherwise start its OSD."),
+            note=_("No fault of the disk itself is known. Start its service from the Overview, or replace the disk."),
         ),
         condition=_("OSD down for {time}"),
         message=RuleMessage(
-            event=_("Ceph's disk {osd} in {node} is down"),
-            ending=_("Ceph's disk {osd} in {node} is no longer down"),
+            event=_("a disk in {node} is offline"),
+            ending=_("a disk in {node} is online again"),
             risk=_("Ceph has lost the copies on this disk until it is back or replaced."),
+            particulars=listed(_DISK_OF_OSD, "disk", before=" (", after=")"),
         ),
         problems=(ProblemKeys(f"ceph/check/{_OSD_DOWN_CODES}"), ProblemKeys("ceph/unused-osds")),
         evidence=EvidenceSite.ANY_NODE,
         observed_while=f"{_RESPONDS} unless {_OSD_DOWN_IS_MUTED}",
         exists_while=_IS_SILENT,
         # A node that is down may have another name in Ceph.
-        explained_while=(f"on () ({NODE_AWAY} unless on ({NODE_LABEL}) {_OSDS})", A_VOLUME_IS_UNSERVED),
+        explained_while=(
+            f"on () ({NODE_AWAY} unless on ({NODE_LABEL}) {_OSDS})",
+            A_VOLUME_IS_UNSERVED,
+            f"on (osd) {FAILED_DISK} == 1",
+        ),
         group=MessageGroup.DISK,
-        rank=2,
+        rank=3,
         explained_by=PlannedOutage.NODE,
     )
     yield BuiltinRule(
@@ -146,7 +204,7 @@ def ceph_rules() -> Iterator[BuiltinRule]:
         evidence=EvidenceSite.ANY_NODE,
         observed_while=_CHECK_IS_OBSERVED,
         exists_while=_IS_SILENT,
-        explained_while=(f"on () {_SOMETHING_IS_DOWN}",),
+        explained_while=(f"on () {_SOMETHING_IS_DOWN}", 'on () ALERTS{alertname="disk-dead",alertstate="firing"}'),
         explained_by=PlannedOutage.CLUSTER,
     )
     yield BuiltinRule(
@@ -158,7 +216,9 @@ def ceph_rules() -> Iterator[BuiltinRule]:
             note=_("The Ceph page shows what to do about Ceph's health checks."),
         ),
         condition=_("Ceph with a warning for {time}"),
-        message=RuleMessage(event=_("Ceph warns of {code}"), ending=_("Ceph no longer warns of {code}")),
+        message=RuleMessage(
+            event=_("Ceph warns of {code}"), ending=_("Ceph no longer warns of {code}"), variants=_warning_variants()
+        ),
         problems=(
             ProblemKeys(f"ceph/check/(?!({_BLOCKING_CODES}|{_NEARLY_FULL_CODES}|PG_DEGRADED)$){{code}}"),
             ProblemKeys(f"ceph/check/{_NEARLY_FULL_CODES}", labels=_code("OSD_NEARFULL")),

@@ -15,6 +15,7 @@ from nasclustergui.subsystems.monitoring.alerts.builtin.record import (
     ProblemKeys,
     RuleMessage,
 )
+from nasclustergui.subsystems.monitoring.alerts.builtin.shared import DISK_REPLACEMENT, FAILED_DISK
 from nasclustergui.subsystems.monitoring.metrics import FILESYSTEM_FILTER, NODE_LABEL, node_metrics
 from nasclustergui.subsystems.monitoring.model import AlertRule
 
@@ -45,6 +46,18 @@ _RAID_QUERY = (
 )
 _DISKS_ARE_CHECKED = f"on ({NODE_LABEL}) {_DISK_REPORT_AGE_QUERY} < 1800"
 DISK_PROBLEMS = ProblemKeys("nodes/{node}/smart/(?P<device>.+)")  # A disk has one key, whichever rule reports it.
+# A node cannot tell an OSD that has been purged from one that is down.
+_DEAD_DISK_QUERY = (
+    f'max by ({NODE_LABEL}, disk) ({FAILED_DISK}{{osd=""}} or {FAILED_DISK} and on (osd) nascluster_ceph_osd_down == 1)'
+)
+_COPIES_ARE_MISSING = (
+    'nascluster_ceph_check{code=~"PG_DEGRADED|PG_AVAILABILITY"} or nascluster_ceph_osd_down == 1 '
+    "or gluster_brick_up == 0 or gluster_volume_heal_count > 0"
+)
+_SUCCESSOR_LACKS_COPIES = (
+    f"({DISK_REPLACEMENT} unless on ({NODE_LABEL}, disk) {FAILED_DISK} == 1) "
+    f"and on () last_over_time(count({_COPIES_ARE_MISSING})[2m:15s])"
+)
 
 
 def _disk_fault_query(cause: str) -> str:
@@ -54,39 +67,41 @@ def _disk_fault_query(cause: str) -> str:
 def disk_rules() -> Iterator[BuiltinRule]:
     yield BuiltinRule(
         rule=AlertRule(
+            "disk-dead",
+            query=_DEAD_DISK_QUERY,
+            threshold=0,
+            for_seconds=30,
+            severity=Severity.CRITICAL,
+            note=_("Put a blank disk into the node, and use “Replace disk…” on the Storage page."),
+        ),
+        condition=_("Disk of a volume dead for {time}"),
+        message=RuleMessage(
+            event=_("a disk in {node} has failed"),
+            ending=_("the failed disk in {node} has been replaced, or works again"),
+            risk=_("The copies on this disk are lost."),
+            labels=("disk",),
+        ),
+        problems=(ProblemKeys("nodes/{node}/data-disk/.+"),),
+        is_about_storage=True,
+        evidence=EvidenceSite.OWN_NODE,
+        observed_while=f"on ({NODE_LABEL}) {FAILED_DISK} == 0 unless on ({NODE_LABEL}, disk) {FAILED_DISK} == 1",
+        exists_while=f"on ({NODE_LABEL}, disk) {FAILED_DISK} == 1 and on () nascluster_ceph_responds == 0",
+        explained_while=(f"on ({NODE_LABEL}, disk) ({_SUCCESSOR_LACKS_COPIES})",),
+        group=MessageGroup.DISK,
+        rank=0,
+    )
+    yield BuiltinRule(
+        rule=AlertRule(
             "disk-failing",
             query=_disk_fault_query(f'cause!~"SelfTest|{_MINOR_DISK_FAULTS}"'),
             threshold=0,
             for_seconds=60,
             severity=Severity.CRITICAL,
-            note=_("The disk is failing, or has dropped off the bus. Check it under Nodes → Disks."),
+            note=_("The disk is failing, or has dropped off the bus. Use “Replace disk…” on the Storage page."),
         ),
         condition=_("Disk failing or missing for {time}"),
         message=RuleMessage(
             event=_("a disk in {node} has failed"),
-            ending=_("a disk in {node} no longer has a fault"),
-            risk=_("The data on this disk may be lost."),
-            labels=("device", "disk"),
-        ),
-        problems=(DISK_PROBLEMS,),
-        is_about_storage=True,
-        evidence=EvidenceSite.OWN_NODE,
-        group=MessageGroup.DISK,
-        rank=0,
-        observed_while=_DISKS_ARE_CHECKED,
-    )
-    yield BuiltinRule(
-        rule=AlertRule(
-            "disk-self-test",
-            query=_disk_fault_query('cause="SelfTest"'),
-            threshold=0,
-            for_seconds=60,
-            severity=Severity.CRITICAL,
-            note=_("The disk has failed a self-test. Replace it."),
-        ),
-        condition=_("Self-test failed for {time}"),
-        message=RuleMessage(
-            event=_("a disk in {node} has failed a self-test"),
             ending=_("a disk in {node} no longer has a fault"),
             risk=_("The data on this disk may be lost."),
             labels=("device", "disk"),
@@ -100,11 +115,34 @@ def disk_rules() -> Iterator[BuiltinRule]:
     )
     yield BuiltinRule(
         rule=AlertRule(
+            "disk-self-test",
+            query=_disk_fault_query('cause="SelfTest"'),
+            threshold=0,
+            for_seconds=60,
+            severity=Severity.CRITICAL,
+            note=_("The disk has failed a self-test. Use “Replace disk…” on the Storage page."),
+        ),
+        condition=_("Self-test failed for {time}"),
+        message=RuleMessage(
+            event=_("a disk in {node} has failed a self-test"),
+            ending=_("a disk in {node} no longer has a fault"),
+            risk=_("The data on this disk may be lost."),
+            labels=("device", "disk"),
+        ),
+        problems=(DISK_PROBLEMS,),
+        is_about_storage=True,
+        evidence=EvidenceSite.OWN_NODE,
+        group=MessageGroup.DISK,
+        rank=2,
+        observed_while=_DISKS_ARE_CHECKED,
+    )
+    yield BuiltinRule(
+        rule=AlertRule(
             "disk-errors",
             query=_disk_fault_query(f'cause=~"{_MINOR_DISK_FAULTS}"'),
             threshold=0,
             for_seconds=60,
-            note=_("The disk has unreadable sectors, or does not respond. Check it under Nodes → Disks."),
+            note=_("The disk has unreadable sectors, or does not respond. Use “Replace disk…” on the Storage page."),
         ),
         condition=_("Disk with errors for {time}"),
         message=RuleMessage(
@@ -117,7 +155,7 @@ def disk_rules() -> Iterator[BuiltinRule]:
         is_about_storage=True,
         evidence=EvidenceSite.OWN_NODE,
         group=MessageGroup.DISK,
-        rank=4,
+        rank=5,
         observed_while=_DISKS_ARE_CHECKED,
     )
     yield BuiltinRule(
@@ -173,7 +211,7 @@ def disk_rules() -> Iterator[BuiltinRule]:
         is_about_storage=True,
         evidence=EvidenceSite.OWN_NODE,
         group=MessageGroup.DISK,
-        rank=3,
+        rank=4,
     )
     yield BuiltinRule(
         rule=AlertRule(

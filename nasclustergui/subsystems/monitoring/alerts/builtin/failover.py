@@ -70,14 +70,14 @@ _HELD_BYTES = "nascluster_failover_volume_held_bytes{volume=%q}"
 _VOLUME_EXISTS = f"on (volume) {_REPORT_TIME}"
 _VOLUME_IS_FULL = f"on (volume) {_of_volume('available_bytes')} < {FULL_BELOW_BYTES}"
 _SHARES_OF_VOLUME = _query_of_volume("max by (share) (nascluster_probe_share{volume=%q})")
-_DOWN_OSDS = listed('query "max by (osd) (nascluster_ceph_osd_down == 1)"', "osd", before=" (", after=")")
+_HOSTS_WITH_DOWN_OSDS = listed('query "max by (host) (nascluster_ceph_osd_down == 1)"', "host", before=" (", after=")")
 
 
 def _outage_variants() -> tuple[MessageVariant, ...]:
     """The rules for Ceph stay silent about what has made the volume unavailable."""
     is_full = f'query `nascluster_ceph_check{{code=~"{FULL_CODES}"}}`'
     advice = _("The Ceph page shows what to do. No other node can take over, so do not reboot the holder.")
-    blocked = _("failover volume {volume} is unavailable, because Ceph blocks it") + _DOWN_OSDS
+    blocked = _("failover volume {volume} is unavailable, because Ceph blocks it") + _HOSTS_WITH_DOWN_OSDS
     return (
         MessageVariant(
             is_full, event=_("failover volume {volume} is unavailable, because Ceph is full"), advice=advice
@@ -216,7 +216,7 @@ def failover_rules() -> Iterator[BuiltinRule]:
             threshold=0,
             for_seconds=300,
             note=_(
-                "Ceph cannot hold all that the failover volumes may still write. Replace failed disks, or add OSDs."
+                "Ceph cannot hold all that the failover volumes may still write. Replace failed disks, or add disks."
             ),
         ),
         condition=_("Ceph short of space for failover volumes for {time}"),

@@ -9,7 +9,6 @@ from nasclustergui.subsystems.monitoring.alerts.builtin.record import (
     EvidenceSite,
     Measure,
     MessageGroup,
-    MessageVariant,
     PlannedOutage,
     ProblemKeys,
     RuleMessage,
@@ -32,10 +31,6 @@ _SNAPSHOT_FAILED_QUERY = (
     "== bool max by (volume, period) (nascluster_snapshot_run_seconds)"
 )
 _SET_HAS_BRICK_ON_NODE = f"on ({NODE_LABEL}, volume, set) gluster_brick_up == 1"  # Perhaps a replacement
-_ON_THIS_NODE = "{node=%q,brick=%q}"
-_BRICK_DISKS = f'query (printf "nascluster_brick_disk_failed{_ON_THIS_NODE}" $labels.node $labels.brick)'
-_FAILED_BRICK_DISKS = _BRICK_DISKS.replace('}"', '} == 1"')
-_DISKS_OF_BRICK = f"{{{{ range {_BRICK_DISKS} }}}}{{{{ with .Labels.disk }}}} ({{{{ . }}}}){{{{ end }}}}{{{{ end }}}}"
 
 
 def gluster_rules() -> Iterator[BuiltinRule]:
@@ -54,20 +49,11 @@ def gluster_rules() -> Iterator[BuiltinRule]:
             event=_("a brick of {volume} on {node} is offline"),
             ending=_("a brick of {volume} on {node} is online again"),
             labels=("brick",),
-            particulars=_DISKS_OF_BRICK,
-            variants=(
-                MessageVariant(
-                    _FAILED_BRICK_DISKS,
-                    event=_("a disk in {node} has failed"),
-                    advice=_("Replace the disk, then use “Replace failed disk” on the volume's page."),
-                    keeps_detail=True,
-                ),
-            ),
         ),
         problems=(ProblemKeys("gluster/({volume}/(down|server-quorum|unknown|set(/{set})?)?)?"),),
         lingers=True,
         group=MessageGroup.DISK,
-        rank=2,
+        rank=3,
         explained_by=PlannedOutage.NODE,
         observed_while=_SET_HAS_BRICK_ON_NODE,
     )

@@ -11,13 +11,13 @@ from nasclustergui.subsystems.monitoring.model import AlertRule
 class MessageVariant(NamedTuple):
     """The texts that replace those of a `RuleMessage` while a pipeline of Prometheus's templates has a result.
 
-    With `keeps_detail`, `event` changes only the subject.
+    With an `ending`, the variant has words of its own for the alert's labels, which are then left out.
     """
 
     condition: str
     event: str = ""
     advice: str = ""
-    keeps_detail: bool = False
+    ending: str = ""
 
 
 class RuleMessage(NamedTuple):

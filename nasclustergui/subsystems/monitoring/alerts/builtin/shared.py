@@ -18,6 +18,8 @@ CHECK_EXPLAINED = "nascluster:check_explained"  # Its probes fail because their 
 SERVICES_ARE_MOVING = f"on () {SETTLING}"
 A_VOLUME_IS_UNSERVED = f"on () {VOLUME_UNSERVED}"
 NODE_REPORTS = f'on ({NODE_LABEL}) up{{job="node"}} == 1'
+FAILED_DISK = "nascluster_data_disk_failed"  # See resources/monitoring/failed_disks.py.
+DISK_REPLACEMENT = "nascluster_disk_replacement"
 _STUCK_SECONDS = 900
 
 

@@ -138,6 +138,29 @@ def test_dead_disk_is_its_own_alert_beside_a_standing_warning_also_once_it_is_ou
     office.check(tmp_path, alerts, {18: (WORK, DEGRADED)})
 
 
+def test_dead_disk_is_one_alert_until_its_successor_has_all_copies(tmp_path: Path) -> None:
+    office = Office()
+    office.hold("nas2", ALWAYS)
+    old = 'osd="osd.2",disk="S/N:OLD"'
+    office.add("nas3", "nascluster_data_disk_failed", old, zero=range(10), during=range(30))
+    office.add("nas3", "nascluster_data_disk_failed", 'osd="osd.2",disk="S/N:NEW"', value=0, during=range(30, STEPS))
+    office.add("nas3", "nascluster_disk_replacement", old, during=range(28, 85))
+    office.add("nas1", "nascluster_ceph_osd_down", 'osd="osd.2",host="nas3"', during=range(10, 32))
+    office.ceph_reports("PG_DEGRADED", range(10, 84))
+    office.check(tmp_path, {"disk-dead nas3": range(12, 85)})
+
+
+def test_unfinished_record_neither_prolongs_nor_renews_the_alert(tmp_path: Path) -> None:
+    office = Office()
+    office.hold("nas2", ALWAYS)
+    old = 'mountpoint="/bricks/sdb",disk="S/N:OLD"'
+    office.add("nas3", "nascluster_data_disk_failed", old, during=range(20))
+    office.add("nas3", "nascluster_data_disk_failed", 'disk="S/N:NEW"', value=0, during=range(20, STEPS))
+    office.add("nas3", "nascluster_disk_replacement", old, during=range(18, STEPS))
+    office.add("nas1", "gluster_volume_heal_count", 'volume="data"', during={*range(40), *range(70, 90)})
+    office.check(tmp_path, {"disk-dead nas3": range(2, 48)})
+
+
 @pytest.mark.parametrize("host", ["nas3", "another-name"])
 def test_disks_of_a_node_that_is_down_are_no_alert(host: str, tmp_path: Path) -> None:
     office = Office(nas3=OUTAGE)

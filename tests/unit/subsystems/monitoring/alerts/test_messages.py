@@ -47,7 +47,7 @@ LABELS |= {"node": "nas3", "volume": "data", "brick": "nas3:/bricks/sdb", "devic
 LABELS |= {"code": "MON_DISK_LOW", "osd": "osd.2"}
 LABELS |= {"pool": "vg/pool", "ups": "ups@nas1", "address": "10.0.0.9", "master": "bond0", "service": "etcd"}
 FACTS = (
-    ("nascluster_brick_disk_failed", {name: LABELS[name] for name in ("node", "brick", "disk")}),
+    ("nascluster_data_disk_failed", {name: LABELS[name] for name in ("node", "osd", "disk")}),
     ("nascluster_ceph_check", {"code": "MON_DISK_LOW"}),
     ("nascluster_certificate_expiry_seconds", {"service": "etcd", "node": "nas1", "file": "/etc/etcd/pki/node.crt"}),
     ("nascluster:share_probe_success", {"share": "team"}),
@@ -226,6 +226,10 @@ def test_unavailable_volume_names_its_shares_and_the_cause_in_ceph(tmp_path: Pat
     assert texts["detail"] == "Failover volume data is unavailable, because Ceph is full. Its shares: plans, team."
     assert texts["advice"].endswith("do not reboot the holder.")
     assert texts["resolved_advice"] != "This needs no further action."
+
+
+def test_offline_disk_is_named_by_its_serial_number(tmp_path: Path) -> None:
+    assert annotations_of(tmp_path, "ceph-osd-down", FACTS[0])["detail"] == f"A disk in nas3 is offline ({SERIAL})."
 
 
 def test_full_volume_names_the_share_that_has_grown(tmp_path: Path) -> None:
