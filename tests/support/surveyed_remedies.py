@@ -107,13 +107,6 @@ def _replace_data_disk(state: ClusterState, _subject: str) -> Plan:
     return plan_replace_data_disk(data_disk_states.facts_of(state, new), new.serial, CLUSTER)
 
 
-def _add_bricks(state: ClusterState, name: str) -> Plan:
-    pool = state.state_of(GLUSTER)
-    volume = pool.volume(name)
-    bricks = [spec_brick(n + 1, SPARE_BRICK) for n in range(volume.set_size)]
-    return plan_add_brick(volume, bricks, pool, CLUSTER)
-
-
 def _reset_brick(state: ClusterState, name: str) -> Plan:
     pool = state.state_of(GLUSTER)
     volume = pool.volume(name)
