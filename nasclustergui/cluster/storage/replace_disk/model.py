@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from enum import StrEnum
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.machines.block_devices.data_disks import DataDiskUse, DiskIdentity, DiskReplacementRecord
 
 
@@ -20,7 +20,7 @@ class DataDiskStatus(StrEnum):
     @property
     def label(self) -> str:
         return {
-            DataDiskStatus.DEAD: _("Failed"),
+            DataDiskStatus.DEAD: pgettext("disk", "Failed"),
             DataDiskStatus.TAKEN_OUT: _("Taken out"),
             DataDiskStatus.REPLACING: _("Being replaced"),
             DataDiskStatus.FAILING: _("Failing"),
