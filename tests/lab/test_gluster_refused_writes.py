@@ -229,8 +229,10 @@ def test_failed_disks_show_before_glusterfs_notices(cluster: Lab) -> None:
 
         cluster.sh(2, "xfs_io -x -c shutdown /bricks/d1")
         app.wait(lambda: "failed disk on node2" in titles_with_button(), "the dead disk", TIMEOUT)
-        (problem,) = wait_for_problems(cluster, "gluster/disk/set/1")
-        assert problem["title"] == "Volume disk: 2 of 3 replicas online (failed disk on node2)"
+        disk_key, set_key = "nodes/node2/data-disk//bricks/d1", "gluster/disk/set/1"
+        titles = {problem["key"]: problem["title"] for problem in wait_for_problems(cluster, disk_key, set_key)}
+        assert titles[disk_key].endswith("in node2 has failed")
+        assert titles[set_key] == "Volume disk: 2 of 3 replicas online (failed disk on node2)"
         facts = parse.parse_facts("node2", Result(0, cluster.exec(2, *scripts.FACTS.argv).stdout))
         failed = {item.mount for item in facts.filesystems or () if item.has_io_errors}
         assert failed

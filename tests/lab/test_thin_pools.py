@@ -76,9 +76,7 @@ def test_filling_pool_is_reported_and_grown(cluster: Lab) -> None:
     assert wait_until(lambda: f"node3:{pool} is nearly full" in output_of(cluster, "status"), 120)
     on_guest(cluster, "mkdir -p /var/lib/prometheus/node-exporter")
     sandbox = ("systemd-run", "--wait", "-p", "ProtectSystem=strict", "-p", "ReadWritePaths=/var/lib/prometheus")
-    collector = bundle_script(
-        resource_text("monitoring", "bricks.py"), {"brick_disks": resource_text("monitoring", "brick_disks.py")}
-    )
+    collector = bundle_script(resource_text("monitoring", "bricks.py"))
     cluster.exec(GUEST, "tee", "/run/bricks.py", text=collector)
     cluster.exec(GUEST, *sandbox, "python3", "/run/bricks.py", timeout=WAIT_SECONDS)
     assert f'data_percent{{pool="{pool}"}} 9' in on_guest(cluster, "cat /var/lib/prometheus/node-exporter/*.prom")
