@@ -91,6 +91,7 @@ nav:
               - user/storage/failover-rescue.md
           - Client access:
               - user/client-access/clustered-smb.md
+              - user/client-access/one-name.md
               - user/client-access/permissions.md
               - user/client-access/access.md
               - user/client-access/nfs.md
@@ -231,6 +232,7 @@ nav:
               - de/storage/failover-rescue.md
           - Client-Zugriff:
               - de/client-access/clustered-smb.md
+              - de/client-access/one-name.md
               - de/client-access/permissions.md
               - de/client-access/access.md
               - de/client-access/nfs.md
@@ -351,6 +353,7 @@ nav:
           - design/failover-volumes.md
           - design/usable-space.md
           - design/failover-rescue.md
+          - design/one-name.md
           - design/nfs.md
           - design/domain.md
           - design/access.md

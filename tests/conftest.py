@@ -92,6 +92,14 @@ def _homes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 
 @pytest.fixture(autouse=True)
+def name_records(monkeypatch: pytest.MonkeyPatch) -> dict[str, tuple[str, ...]]:
+    """Answer the lookups of the server's name from this table, so that none reaches the machine's DNS server."""
+    records: dict[str, tuple[str, ...]] = {}
+    monkeypatch.setattr("nasclustergui.remote.name_lookup.resolve_ipv4", lambda name: records.get(name, ()))
+    return records
+
+
+@pytest.fixture(autouse=True)
 def _own_home(_homes: Iterator[Path], monkeypatch: pytest.MonkeyPatch) -> None:
     """Redirect profiles, known hosts, the audit log and settings to a directory of this test."""
     home = next(_homes)

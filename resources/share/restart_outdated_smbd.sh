@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Restart an smbd that runs without the guard of the recycle bins or the library for failover volumes, although it is
-# installed. With the argument "check", only fail if that is needed.
+# Restart an smbd that runs without the guard of the recycle bins, or the library or the referrals for failover volumes,
+# although they are installed. With the argument "check", only fail if that is needed.
 drop_ins=/etc/systemd/system/smbd.service.d
 lock=/run/nascluster-bin-guard.lock # See start_smbd.py
 
@@ -9,7 +9,8 @@ lacks_library() {
   [ -e $drop_ins/nascluster-volumes.conf ] &&
     ! grep -q ' /var/cache/nascluster-volume/samba.so$' "/proc/$(systemctl show --property=MainPID --value smbd)/maps"
 }
-is_outdated() { systemctl is-active --quiet smbd && { lacks_guard || lacks_library; }; }
+lacks_referrals() { grep -qs prepare-referrals $drop_ins/nascluster-volumes.conf && [ ! -e /run/nascluster-referrals/smbd.env ]; }
+is_outdated() { systemctl is-active --quiet smbd && { lacks_guard || lacks_library || lacks_referrals; }; }
 is_healthy() { timeout 10 ctdb nodestatus >/dev/null 2>&1; }
 
 if [ "${1-}" = check ]; then

@@ -13,6 +13,7 @@ from samba_tools import read_lines, run, run_all
 LISTENERS = "ss -Hltn sport = :445"
 ENABLED_UNITS = "/etc/systemd/system/multi-user.target.wants"
 VOLUME_DEFINITIONS = "/etc/nascluster-volumes"
+REFERRALS = "/run/nascluster-referrals"
 JSON_ESCAPES = {code: f"\\u{code:04x}" for code in range(32)} | str.maketrans({"\n": "\\n", '"': '\\"', "\\": "\\\\"})
 
 
@@ -68,7 +69,11 @@ def mount_units():
     return [unit for unit in units if unit.startswith("nascluster-mount@") and unit.endswith(".service")]
 
 
-def failover_volumes():
+def referred_shares(volume):
+    return [line[1:-1] for line in read_lines(f"{REFERRALS}/{volume}.referrals") if line.startswith("[")]
+
+
+def failover_volumes(daemons):
     """Return the files of the volumes' agents unparsed, with the clock by which they date their status."""
     names = [name for name in os.listdir(VOLUME_DEFINITIONS) if name.endswith(".json") and not name.startswith(".")]
     volumes = {
@@ -76,11 +81,18 @@ def failover_volumes():
             "definition": "".join(read_lines(f"{VOLUME_DEFINITIONS}/{name}")),
             "status": "".join(read_lines(f"/run/nascluster-volumes/{name}")),
             **{kind: "".join(read_lines(f"/run/nascluster-volumes/{name[:-4]}{kind}")) for kind in ("scrub", "rescue")},
+            "referrals": referred_shares(name[: -len(".json")]),
         }
         for name in names
     }
     mounts = [line for line in read_lines("/proc/mounts") if " /srv/failover/" in line]
-    return {"volumes": volumes, "mounts": mounts, "uptime": int(time.monotonic())}
+    ignores_referrals = "smbd" in daemons and not os.path.exists(f"{REFERRALS}/smbd.env")
+    return {
+        "volumes": volumes,
+        "mounts": mounts,
+        "uptime": int(time.monotonic()),
+        "ignores_referrals": int(ignores_referrals),
+    }
 
 
 def ctdb_status():
@@ -110,7 +122,7 @@ def status():
         "smbd_processes": sum(name.startswith("smbd") for name in names.values()),
     }
     if os.path.isdir(VOLUME_DEFINITIONS):
-        data["failover"] = failover_volumes()
+        data["failover"] = failover_volumes(daemons)
     if "ctdbd" in daemons:
         data["fuse_clients"] = fuse_clients(names)
         data["ctdb"] = {**ctdb_status(), "listeners": run(LISTENERS)}

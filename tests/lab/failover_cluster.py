@@ -50,13 +50,13 @@ def mounting_nodes(lab: Lab, volume: str) -> list[int]:
     return [n for n in running_nodes(lab) if pattern in lab.exec(n, "cat", "/proc/mounts", check=False).stdout]
 
 
-def holder(lab: Lab, volume: str) -> int:
+def holder(lab: Lab, volume: str, address: str = ADDRESS) -> int:
     """Wait until exactly one node has the volume mounted, and it has the address."""
     found: list[int] = []
 
     def is_settled() -> bool:
         found[:] = mounting_nodes(lab, volume)
-        return len(found) == 1 and ADDRESS in lab.exec(found[0], "hostname", "-I").stdout.split()
+        return len(found) == 1 and address in lab.exec(found[0], "hostname", "-I").stdout.split()
 
     if not wait_until(is_settled, RECOVERY_SECONDS, pause=1):
         raise LabError(f"{volume} is mounted on {found}:\n{agent_logs(lab)}")

@@ -29,6 +29,7 @@ from tests.support.shares import CTDB, NODE, NODES, OFFICE, PROFILE, share, with
 GIB = 1 << 30
 SIZE = 100 * GIB
 ADDRESS = "10.20.0.210"
+SECOND_ADDRESS = "10.20.0.211"
 PATH = "/srv/failover/fast"
 DEFINITION = VolumeDefinition("fast", ADDRESS)
 SPACE = VolumeSpace(SIZE, used=20 * GIB, available=78 * GIB, metadata_available=30 * GIB)
@@ -58,6 +59,23 @@ def with_agents(address_node: str = "node2", **agents: VolumeAgent | None) -> Sh
 
 def with_holder(**changes: Any) -> ShareState:
     return with_agents(node2=replace(HOLDER, **changes))
+
+
+def with_second_volume(holder: str) -> ShareState:
+    """Return the healthy office with the further volume "second", which has an address of its own."""
+    address = PublicAddress(SECOND_ADDRESS, holder, "eth0", configured_nodes=NODES)
+    state = replace(HEALTHY, ctdb=replace(CTDB, addresses=(*HEALTHY.public_addresses, address)))
+    for node in HEALTHY.nodes:
+        agent = replace(
+            HOLDER if node.name == holder else STANDBY, definition=VolumeDefinition("second", SECOND_ADDRESS)
+        )
+        mount = VolumeMount("second", "/srv/failover/second", is_mounted=agent.is_serving, origin=MountOrigin.FAILOVER)
+        state = with_nodes(state, node.name, volume_agents=(*node.volume_agents, agent), mounts=(*node.mounts, mount))
+    return state
+
+
+def named(state: ShareState, **parameters: str) -> ShareState:
+    return with_nodes(state, *NODES, global_parameters={**NODE.global_parameters, "netbios name": "NAS", **parameters})
 
 
 def facts(state: ShareState | None = None, **node_changes: Any) -> FailoverFacts:
@@ -90,6 +108,7 @@ def facts(state: ShareState | None = None, **node_changes: Any) -> FailoverFacts
 
 
 HEALTHY = with_agents()
+REFERRING = named(with_agents(**dict.fromkeys(("node1", "node3"), replace(STANDBY, referred_shares=("projects",)))))
 WITHOUT_SHARE = replace(HEALTHY, shares=OFFICE.shares)
 LOCAL_LOCKS = with_nodes(HEALTHY, *NODES, global_parameters={**NODE.global_parameters, **LOCAL_LOCK_PARAMETERS})
 MEMBER_PARAMETERS = {"security": "ads", "realm": "AD.EXAMPLE.COM", "workgroup": "AD", "netbios name": "NAS"}
@@ -135,6 +154,9 @@ TROUBLES = {
     "Failover volume fast is nearly full": with_holder(space=replace(SPACE, available=10 * GIB)),
     "Failover volume fast has little room for further files": with_holder(space=replace(SPACE, metadata_available=0)),
     "Ceph has too little room for the failover volumes": with_holder(pool=PoolSpace(20 * GIB, 50 * GIB)),
+    "node2 refuses the shares of failover volume fast": with_holder(referred_shares=("projects",)),
+    "Shares on failover volumes open only at their volume's address": with_holder(ignores_referrals=True),
+    "node2 holds more failover volumes than it needs to": with_second_volume("node2"),
     "A crash can lose closed files on failover volumes": with_holder(flushes_changes=False),
     "A crash of node2 could lose more than the last moments of volume fast": with_holder(limits_unwritten_data=False),
     "A GlusterFS volume and a failover volume are both named fast": with_nodes(

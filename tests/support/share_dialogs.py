@@ -11,7 +11,8 @@ from nasclustergui.subsystems.share.failover import dialogs as failover
 from nasclustergui.subsystems.share.failover.scrub.dialogs import ScrubScheduleDialog
 from nasclustergui.subsystems.share.move.dialogs import MoveShareDialog
 from nasclustergui.subsystems.share.server.dialogs import SmbServerDialog
-from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog, EditShareDialog
+from nasclustergui.subsystems.share.smb.connect_dialog import ConnectDialog
+from nasclustergui.subsystems.share.smb.dialogs import CreateShareDialog, EditShareDialog
 from nasclustergui.subsystems.share.subvolumes import dialogs as snapshots
 from nasclustergui.subsystems.share.tuning.dialogs import TuneShareDialog
 from nasclustergui.subsystems.share.usage.dialogs import UsageDialog
@@ -39,7 +40,7 @@ def share_dialogs(window: QWidget) -> Iterator[QDialog]:
     yield ChangesDialog(context, "team")
     yield ChangesDialog(context._replace(state=LOGGED), "sales")
     yield SmbServerDialog(context)
-    yield ConnectDialog(OFFICE, OFFICE.require_share("sales"), PROFILE, window)
+    yield ConnectDialog(context, "sales")
     yield AddSmbUserDialog(context)
     yield EditSmbUserDialog(context, "alice")
     yield ImportUsersDialog(context)

@@ -91,6 +91,11 @@ SAVED_BY_TESTS = {
     "rebalance-section": SavedByTest(
         "subsystems/gluster/rebalance/test_view.py", "test_screenshots[1440-light]", "rebalance-running-light-1216"
     ),
+    "connect-by-name": SavedByTest(
+        "subsystems/share/test_failover_tab.py",
+        "test_clients_are_given_the_name_once_it_has_resolved[nas]",
+        "connect-nas",
+    ),
     "remove-bricks": SavedByTest(
         "subsystems/gluster/bricks/test_dialogs.py", "test_screenshots[light]", "bricks-remove-light"
     ),

@@ -181,7 +181,7 @@ RECYCLE_BIN_CLEANER = NodeProgram(
 ANNOUNCEMENTS = NodeProgram(
     name="announce",
     title=N_("Network announcements"),
-    version=3,
+    version=4,
     own_files=lambda: {
         **_copies(_ANNOUNCE, "share/announcements", "announce.py"),
         **_copies(UNITS_DIR, "share/announcements", *_ANNOUNCE_UNITS),
@@ -235,7 +235,7 @@ NFS_EVENTS = NodeProgram(
 FAILOVER_AGENT = NodeProgram(
     name="volume",
     title=N_("Agent for failover volumes"),
-    version=6,
+    version=7,
     own_files=lambda: {
         **_copies(_FAILOVER, "failover", "nascluster-volume", "nascluster_volume/*.py", "flush/*.[ch]"),
         **_copies(UNITS_DIR, "failover", "nascluster-volume@.service", "nascluster-nfs@.service"),
@@ -324,7 +324,7 @@ FILE_IMPORT = NodeProgram(
 BACKUP_RUNNER = NodeProgram(
     name="backup",
     title=N_("Backup runner"),
-    version=11,
+    version=12,
     own_files=lambda: {
         **_copies(UNITS_DIR, "backup", "*.service", "nascluster-backup-refresh.timer"),
         **_copies(_BACKUP, "backup", "nascluster_backup/*.py"),

@@ -10,6 +10,7 @@ from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.backup.commands import JobCredentials
 from nasclustergui.subsystems.backup.model import BackupJob, BackupSource, BackupState
+from nasclustergui.subsystems.backup.plans.holders import job_move_warnings
 from nasclustergui.subsystems.backup.plans.jobs import plan_edit_job
 from nasclustergui.subsystems.backup.read import read_credentials
 
@@ -31,9 +32,8 @@ class JobCoverage:
                 plan = plan_edit_job(self.state, moved, self.credentials[job.name], {}, cluster)
                 title = _("Backup job {name} follows to {location}").format(name=job.name, location=new)
                 text = _("Its next run reads all of these files again. Earlier backups have them in {location}.")
-                plans.append(
-                    replace(plan, consequences=(Consequence(Severity.INFO, title, text.format(location=old)),))
-                )
+                follows = Consequence(Severity.INFO, title, text.format(location=old))
+                plans.append(replace(plan, consequences=(follows, *job_move_warnings(self.state, moved))))
         return plans
 
 

@@ -109,7 +109,7 @@ def backup_services() -> Iterator[BackupService]:
 
 
 def backup_items(state: ShareState) -> Iterator[str]:
-    """A share that has moved to the other kind of volume counts as new, since a restore would serve its old copy."""
+    """A share that has moved to or from a failover volume counts as new, since a restore would serve its old copy."""
     for share in state.shares:
         yield f"[{share.name}] ({share.volume})" if share.is_on_failover_volume else f"[{share.name}]"
     yield from (f"{volume.name} ({volume.address})" for volume in state.failover_volumes.values())
@@ -201,7 +201,7 @@ def _read_preparation(node: Node, saved: SavedService, job: Job) -> Iterator[Ste
         if not config.has_node_servers:
             yield mask_step(node.name)
     if "announced" in saved.facts:
-        yield from announcements.setup_steps(node.name, firewall=None)
+        yield from announcements.announcer_steps(node.name, firewall=None)
 
 
 def account_steps(

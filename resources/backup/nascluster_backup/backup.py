@@ -16,7 +16,7 @@ from nascluster_backup.changes import Changes, count_changes, is_unchanged, is_u
 from nascluster_backup.configuration import collect_configuration, count_staged_directories
 from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.failover_source import failover_source
-from nascluster_backup.holding import hold_volumes
+from nascluster_backup.holding import holding_volumes
 from nascluster_backup.job import Job, Source
 from nascluster_backup.report import Report
 from nascluster_backup.repository import Repository
@@ -36,7 +36,12 @@ def run_backup(repository: Repository, report: Report) -> None:
     job = repository.job
     if not job.sources:
         raise BackupError(Cause.BAD_JOB, "The job has no sources.")
-    hold_volumes(job, report.result.node)
+    with holding_volumes(job, report.result.node):
+        _back_up(repository, report)
+
+
+def _back_up(repository: Repository, report: Report) -> None:
+    job = repository.job
     enter_private_namespace(system.PRIVATE)
     try:
         saved = _save_sources(repository, report)

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 
 from nascluster_node import failover
 from nascluster_node.files import read_json
@@ -25,8 +27,28 @@ def responsible_node(job: Job) -> str:
     return job.ctdb_member(ctdb.holder_of(_address(volumes[0]))) if volumes else ""
 
 
-def hold_volumes(job: Job, own_name: str) -> None:
-    """Return once this node has mounted all of the job's failover volumes."""
+@contextmanager
+def holding_volumes(job: Job, own_name: str) -> Iterator[None]:
+    """Hold all of the job's failover volumes. Those at further addresses return to their nodes afterwards."""
+    addresses = list(dict.fromkeys(map(_address, job.failover_volumes)))
+    former_holders = {address: ctdb.holder_of(address) for address in addresses[1:]}
+    try:
+        _hold_volumes(job, own_name)
+        yield
+    finally:
+        for address, number in former_holders.items():
+            with suppress(BackupError):  # That node has failed meanwhile.
+                _give_back(address, number)
+
+
+def _give_back(address: str, number: int | None) -> None:
+    own_number = ctdb.own_number()
+    if number not in (None, own_number) and ctdb.holder_of(address) == own_number:
+        run_program("ctdb", "nodestatus", str(number), timeout=60)  # It fails unless the node is healthy.
+        run_program("ctdb", "moveip", address, str(number), timeout=60)
+
+
+def _hold_volumes(job: Job, own_name: str) -> None:
     elsewhere = [volume for volume in job.failover_volumes if not failover.is_held(volume)]
     if elsewhere and responsible_node(job) not in ("", own_name):
         raise BackupError(Cause.SOURCE_MOVED, subject=elsewhere[0])

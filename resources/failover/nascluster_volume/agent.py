@@ -12,6 +12,7 @@ from nascluster_volume.fencing import Superseded
 from nascluster_volume.heartbeat import HEARTBEAT_SECONDS
 from nascluster_volume.pool import CephUnavailable, Pool
 from nascluster_volume.record import Record
+from nascluster_volume.referrals import Referrals
 from nascluster_volume.release import Release
 from nascluster_volume.service import SETTLED_SECONDS, Service
 from nascluster_volume.standby import stand_by
@@ -27,6 +28,7 @@ class Agent:
     def __init__(self, volume: Volume) -> None:
         self._context = Context(volume, Pool())
         self._volume = volume
+        self._referrals = Referrals(self._context)
         self._failures = 0
 
     def run(self) -> None:
@@ -36,12 +38,14 @@ class Agent:
         RUNTIME.mkdir(exist_ok=True)
         with suppress(VolumeError, OSError):  # A takeover reports it.
             file_system.protect_mount_point(self._volume)
+        self._referrals.start()
         while not context.is_stopping:
             if context.is_wanted:
                 self._hold()
             else:
                 self._failures = 0
                 self._release()
+                self._referrals.offer()
                 stand_by(context)
         if not context.is_wanted:
             self._release()
@@ -53,6 +57,7 @@ class Agent:
         context = self._context
         mounted_at = None
         try:
+            self._referrals.withdraw()
             if not file_system.is_mounted(self._volume):
                 self._release()
                 if not take_over(context):

@@ -10,6 +10,7 @@ from nascluster_volume.agent import Agent
 from nascluster_volume.flush_library import build_libraries
 from nascluster_volume.nfs_server import NfsServer
 from nascluster_volume.pool import Pool
+from nascluster_volume.referral_files import prepare_samba
 from nascluster_volume.volume import Volume, VolumeError, read_volume
 
 _PATIENT_SECONDS = 60
@@ -19,6 +20,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="nascluster-volume")
     commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("build-libraries")
+    commands.add_parser("prepare-referrals")
     for command in ("serve", "export", "create", "flush", "grow", "retry", "delete"):
         subparser = commands.add_parser(command)
         subparser.add_argument("name")
@@ -35,6 +37,9 @@ def main() -> int:
 def _run(options: argparse.Namespace) -> None:
     if options.command == "build-libraries":
         build_libraries()
+        return
+    if options.command == "prepare-referrals":
+        prepare_samba()
         return
     if options.command == "serve":
         Agent(read_volume(options.name)).run()

@@ -1,4 +1,4 @@
-# nascluster-announce 3
+# nascluster-announce 4
 """Run wsdd2 or wsdd, and Avahi under the cluster's name while this node holds the lowest floating IPv4 address.
 
 Usage: announce.py run|check
@@ -17,7 +17,9 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parent))
 
-from nascluster_node.commands import CommandError, run_command
+from nascluster_node import failover
+from nascluster_node.commands import run_command
+from nascluster_node.files import read_json
 
 DIRECTORY = Path("/run/nascluster-announce")
 PORTS_BY_UNIT = {"nascluster-announce-wsd.service": 3702, "nascluster-announce-mdns.service": 5353}
@@ -52,23 +54,45 @@ def own_address() -> tuple[str, str] | None:
     return (address, own[1]) if own else None
 
 
-def time_machine_shares(configuration: str) -> list[str]:
-    sections = re.findall(r"^\[(.*)\]\n((?:\t.*\n)*)", configuration, re.MULTILINE)
-    return [
-        name
-        for name, body in sections
-        if name != "global"
-        and "\tfruit:time machine = yes\n" in body.lower()
-        and not re.search(r"\t(available|browseable) = No", body)
-    ]
+def time_machine_shares(configuration: str) -> dict[str, str]:
+    """Return the failover volume of each share, or "" for one that every node serves."""
+    shares = {}
+    for name, body in re.findall(r"^\[(.*)\]\n((?:\t.*\n)*)", configuration, re.MULTILINE):
+        is_offered = name != "global" and not re.search(r"\t(available|browseable) = No", body)
+        if is_offered and "\tfruit:time machine = yes\n" in body.lower():
+            volume = re.search(rf"^\tpath = {failover.MOUNT_ROOT}/([^/\n]+)", body, re.MULTILINE)
+            shares[name] = volume[1] if volume else ""
+    return shares
+
+
+def volume_addresses() -> dict[str, str]:
+    definitions = {name: read_json(failover.DEFINITIONS / f"{name}.json") for name in failover.volume_names()}
+    return {name: definition["address"] for name, definition in definitions.items() if definition}
+
+
+def avahi_files(name: str, address: str, shares: dict[str, str], addresses: dict[str, str]) -> dict[str, str]:
+    """Announce the cluster, and a server NAME-VOLUME for each other address that has Time Machine shares.
+
+    Avahi gives an address only one name, so volumes that share one go by the first of them.
+    """
+    servers: dict[str, tuple[str, list[str]]] = {address: (name, [])}
+    for share, volume in sorted(shares.items(), key=lambda item: item[1]):
+        volume_server = f"{name}-{volume}".replace("_", "-").rstrip("-")
+        _server, disks = servers.setdefault(addresses.get(volume, address), (volume_server, []))
+        disks.append(share)
+    return {
+        "avahi/hosts": "".join(f"{key} {server}.local\n" for key, (server, _disks) in servers.items()),
+        **{f"avahi/services/{key}.service": service_group(*server) for key, server in servers.items()},
+    }
 
 
 def service_group(name: str, backup_shares: list[str]) -> str:
-    services = "<service><type>_smb._tcp</type><port>445</port></service>"
+    host = f"<host-name>{html.escape(name)}.local</host-name>"
+    services = f"<service><type>_smb._tcp</type>{host}<port>445</port></service>"
     if backup_shares:
         disks = (f"dk{number}=adVN={share},adVF=0x82" for number, share in enumerate(backup_shares))
         records = "".join(f"<txt-record>{html.escape(text)}</txt-record>" for text in ("sys=adVF=0x100", *disks))
-        services += f"<service><type>_adisk._tcp</type><port>9</port>{records}</service>"
+        services += f"<service><type>_adisk._tcp</type>{host}<port>9</port>{records}</service>"
     return f"<service-group><name>{html.escape(name)}</name>{services}</service-group>\n"
 
 
@@ -86,8 +110,7 @@ def wanted_files() -> dict[str, str]:
         "machine-id": uuid.uuid5(uuid.NAMESPACE_DNS, f"{name}.local").hex + "\n",
         "wsd.env": "".join(f"{key}={shlex.quote(value)}\n" for key, value in variables.items()),
         "avahi/avahi-daemon.conf": AVAHI_CONF.format(name=name, interface=interface),
-        "avahi/hosts": f"{address} {name}.local\n",
-        "avahi/services/smb.service": service_group(name, time_machine_shares(configuration)),
+        **avahi_files(name, address, time_machine_shares(configuration), volume_addresses()),
     }
 
 
@@ -98,13 +121,15 @@ def supervise() -> None:
         try:
             files = wanted_files()
             last_error = ""
-        except (CommandError, LookupError) as error:
+        except (OSError, LookupError) as error:
             files = {}
             if str(error) != last_error:
                 last_error = str(error)
                 sys.stderr.write(f"Not announcing: {error}\n")
         if files != current:
             run("systemctl", "stop", *PORTS_BY_UNIT)
+            for service in DIRECTORY.glob("avahi/services/*"):
+                service.unlink()
             for name, text in files.items():
                 (DIRECTORY / name).parent.mkdir(parents=True, exist_ok=True)
                 (DIRECTORY / name).write_text(text, encoding="utf-8")

@@ -54,7 +54,7 @@ from nasclustergui.subsystems.monitoring.scraping.read import SETUP_PROGRAMS, pa
 from nasclustergui.subsystems.monitoring.scraping.smartd import smartd_steps
 from nasclustergui.subsystems.scaling import drift as scaling_drift
 from nasclustergui.subsystems.scaling import plans as scaling
-from nasclustergui.subsystems.share.announcements.steps import setup_steps as announcement_steps
+from nasclustergui.subsystems.share.announcements.steps import announcer_steps
 from nasclustergui.subsystems.share.domain.dns_renewal import dns_renewal_steps
 from nasclustergui.subsystems.share.failover.rescue.plans import plan_rescue
 from nasclustergui.subsystems.share.file_import.plans import plan_create_import
@@ -158,7 +158,7 @@ CHANGES: dict[NodeProgram, Callable[[], Iterable[Step]]] = {
     catalog.BOOT_GUARD: lambda: boot_guard_steps("node1"),
     catalog.SNAPSHOT_SCRIPT: schedule_snapshots,
     catalog.RECYCLE_BIN_CLEANER: lambda: cleaner_steps(["node1"]),
-    catalog.ANNOUNCEMENTS: lambda: announcement_steps("node1", None),
+    catalog.ANNOUNCEMENTS: lambda: announcer_steps("node1", None),
     catalog.CHANGE_COLLECTOR: lambda: change_log_steps(SMB_OFFICE),
     catalog.DNS_RENEWAL: lambda: dns_renewal_steps(["node1"]),
     catalog.NFS_EVENTS: lambda: plan_setup_nfs(nfs.NOT_SET_UP, nfs.setup_facts(), "lab").steps,

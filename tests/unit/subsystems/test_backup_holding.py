@@ -65,18 +65,19 @@ def test_scheduled_backup_is_left_to_a_holder_that_has_the_job(node, holder: int
 
 
 def test_volume_is_fetched_only_from_a_node_without_the_job(node) -> None:
-    with pytest.raises(BackupError, match="source-moved"):
-        holding.hold_volumes(JOB, "nas1")
+    with pytest.raises(BackupError, match="source-moved"), holding.holding_volumes(JOB, "nas1"):
+        pass
     node.holder = 2
-    holding.hold_volumes(JOB, "nas1")
+    with holding.holding_volumes(JOB, "nas1"):
+        assert node.holder == 1
     assert node.moves == [("10.0.0.210", "1")]
 
 
 def test_node_that_does_not_reach_ceph_leaves_the_volume_where_it_works(node) -> None:
     node.holder = 2
     node.status.write_text(json.dumps({"phase": "standby", "ceph_error": "timed out"}))
-    with pytest.raises(BackupError, match="source-unavailable"):
-        holding.hold_volumes(JOB, "nas1")
+    with pytest.raises(BackupError, match="source-unavailable"), holding.holding_volumes(JOB, "nas1"):
+        pass
     assert node.moves == []
 
 

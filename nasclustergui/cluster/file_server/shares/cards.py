@@ -25,7 +25,8 @@ from nasclustergui.subsystems.share.model.changes import ChangeList
 from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions.view import ShareFilesTable
-from nasclustergui.subsystems.share.smb.connect import connection_texts, server_names
+from nasclustergui.subsystems.share.smb.connect import connection_texts, server_names, unc_path
+from nasclustergui.subsystems.share.smb.server_name import NameAnswers, look_up_server_name, name_route
 from nasclustergui.ui.jobs.background_reader import LatestQuery
 from nasclustergui.ui.pages.summary import SummaryCard
 from nasclustergui.ui.tables.cell import Row
@@ -38,6 +39,7 @@ from nasclustergui.ui.widgets.labels import Label
 from nasclustergui.ui.widgets.wrap_layout import WrapLayout
 
 _DELETIONS_SECONDS = 60.0
+_LOOKUP_SECONDS = 60.0
 
 
 class CardAction(NamedTuple):
@@ -252,17 +254,36 @@ class DeletionsCard(ShareCard):
 
 
 class ConnectCard(ShareCard):
+    """Shows the server's name once it has resolved, and then also the direct way if the name needs a referral."""
+
     def __init__(self, source: SummarySource, name: str) -> None:
         self.addresses = {system: CopyableLine("", prompt=system) for system in ("Windows", "macOS")}
-        super().__init__(source, name, _("How to connect"), *self.addresses.values())
+        self.direct_address = CopyableLine("", prompt=_("Direct"))
+        super().__init__(source, name, _("How to connect"), *self.addresses.values(), self.direct_address)
+        self.direct_address.hide()
+        self._answers: NameAnswers = {}
+        self._asked_at = -inf
+        self._query = LatestQuery(source.reader, self)
 
     def card_actions(self, state: ShareState, share: SmbShare) -> Sequence[CardAction]:
         return [self.share_action("connect")]
 
     def update_widgets(self, state: ShareState, share: SmbShare, *, is_stale: bool) -> None:
         servers = server_names(state, share, self.source.state.profile)
+        route = name_route(state, share, self._answers)
         for system, line in self.addresses.items():
-            line.set_text(connection_texts(share, servers[0])[system] if servers else "")
+            line.set_text(connection_texts(share, route.name or servers[0])[system] if servers else "")
+        self.direct_address.set_text(unc_path(share, servers[0]) if servers else "")
+        self.direct_address.setVisible(route.needs_referral)
+        if time.monotonic() - self._asked_at > _LOOKUP_SECONDS:
+            self._asked_at = time.monotonic()
+            self._query.start(lambda _session, _job: look_up_server_name(state), self._show, self._show)
+
+    def _show(self, answers: NameAnswers | NasError) -> None:
+        earlier = self._answers
+        self._answers = {} if isinstance(answers, NasError) else answers
+        if self._answers != earlier:
+            self.source.table.row_details.refresh()
 
 
 class LargeFoldersCard(ShareCard):

@@ -38,7 +38,8 @@ from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions.model import file_handles_in
 from nasclustergui.subsystems.share.smb.columns import columns_with_figures
-from nasclustergui.subsystems.share.smb.connect import connection_texts, server_names
+from nasclustergui.subsystems.share.smb.connect import connection_lines, connection_texts, name_json, server_names
+from nasclustergui.subsystems.share.smb.server_name import look_up_server_name, name_route
 from nasclustergui.subsystems.share.subsystem import SHARE
 from nasclustergui.ui.tables.columns import build_text_rows
 
@@ -120,6 +121,7 @@ def _print_share(session: Session, state: ShareState, summary: _Summary, options
     people = share_people(state, share)
     servers = server_names(state, share, session.profile)
     connect = connection_texts(share, servers[0]) if servers else {}
+    by_name = name_route(state, share, look_up_server_name(state))
     sessions_error = sessions_read_error(state)
     deletions = run_query(session, _("Recent deletions"), partial(read_deletions, session, state, share))
     if options.json:
@@ -131,7 +133,7 @@ def _print_share(session: Session, state: ShareState, summary: _Summary, options
             "recent_deletions": to_json_data(deletions) if isinstance(deletions, ChangeList) else None,
             "connect": {system.lower(): text for system, text in connect.items()},
         }
-        print_json(to_json_data(summary) | details)
+        print_json(to_json_data(summary) | details | name_json(share, by_name))
     else:
         if summary.import_status:
             _print_section(_("Import"), texts.import_lines(summary.import_status), texts.import_remark())
@@ -141,7 +143,8 @@ def _print_share(session: Session, state: ShareState, summary: _Summary, options
         _print_section(_("Who has access"), texts.people_lines(share, people))
         _print_section(_("Open files"), texts.open_file_lines(state, share))
         _print_section(_("Recent deletions"), texts.deletion_lines(deletions), texts.deletions_remark(share, deletions))
-        _print_section(_("How to connect"), [(system, text, "") for system, text in connect.items()])
+        ways = connection_lines(share, by_name, servers[0]) if servers else []
+        _print_section(_("How to connect"), [(label, text, "") for label, text in ways], by_name.remark)
         if summary.slow_folder:
             _print_section(_("Large folders"), texts.slow_folder_lines(summary.slow_folder), texts.slow_folder_reason())
     log_gap = incomplete_text(deletions) if isinstance(deletions, ChangeList) else str(deletions or "")

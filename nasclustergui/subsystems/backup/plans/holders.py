@@ -37,7 +37,7 @@ def job_move_warnings(state: BackupState, job: BackupJob) -> Iterator[Consequenc
         text = _("Only the node that holds a volume can read it.")
         yield Consequence(Severity.WARN, title, f"{text} {_disconnection_text()}")
     elif len(addresses) > 1:
-        title = _("A backup moves its failover volumes to one node")
+        title = _("During a backup, its failover volumes move to one node")
         text = _("To avoid that, create a job for each address.")
         yield Consequence(Severity.WARN, title, f"{_disconnection_text()} {text}")
 

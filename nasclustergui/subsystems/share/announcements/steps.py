@@ -49,7 +49,7 @@ _DISABLE = """for verb in disable stop; do
 done"""
 
 
-def setup_steps(node: str, firewall: FirewallFacts | None) -> Iterator[Step]:
+def announcer_steps(node: str, firewall: FirewallFacts | None) -> Iterator[Step]:
     yield install_step(node, ANNOUNCER_SERVICE.packages)
     yield _disable_step(node, _("Stop the node's own announcements"), _STOCK_UNITS)
     if firewall is not None:
@@ -61,8 +61,8 @@ def setup_steps(node: str, firewall: FirewallFacts | None) -> Iterator[Step]:
 
 
 def verified_setup_steps(node: str, firewall: FirewallFacts | None) -> list[Step]:
-    """Like `setup_steps`, for a node on which CTDB already runs."""
-    *steps, start = setup_steps(node, firewall)
+    """Like `announcer_steps`, for a node on which CTDB already runs."""
+    *steps, start = announcer_steps(node, firewall)
     expected = _("The node with the lowest floating address listens for WS-Discovery and mDNS")
     return [*steps, start.with_postconditions(command_succeeds(expected, CHECK_COMMAND, timeout=90.0))]
 
@@ -70,7 +70,7 @@ def verified_setup_steps(node: str, firewall: FirewallFacts | None) -> list[Step
 def member_announcer_steps(state: ShareState | None, node: str, firewall: FirewallFacts) -> Iterator[Step]:
     """Yield the steps for a node that joins or is rebuilt, since the announced address can move to it."""
     if state is not None and is_announced(state):
-        yield from setup_steps(node, firewall)
+        yield from announcer_steps(node, firewall)
 
 
 def removal_steps(nodes: Iterable[str]) -> tuple[Step, ...]:

@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _
 def add_commands(commands: CommandGroup) -> None:
     add = partial(commands.add_command, runs_plan=True)
     share = {"name": _("the share's name")}
-    text = _("move an SMB share to a volume of the other kind, or continue or undo its move")
+    text = _("move an SMB share to another volume, or continue or undo its move")
     move = add("move", text, "move.cli:move", share | {"volume": _("the volume that it moves to")})
     text = _("the directory in that volume (default: as before, or the share's name)")
     move.add_argument("--directory", metavar="PATH", help=text)

@@ -20,7 +20,8 @@ def failover_needs(state: ShareState) -> Iterator[NodeNeed]:
             agent = volume.agents.get(node)
             is_working = agent and agent.definition == volume.definition and agent.phase is not AgentPhase.SILENT
             flushes_changes = agent and agent.flushes_changes
-            if is_working and flushes_changes:
+            restarts_samba = not agent or not flushes_changes or agent.ignores_referrals
+            if is_working and not restarts_samba:
                 continue
             yield NodeNeed(
                 key=f"share/failover/{volume.name}/{node}",
@@ -33,5 +34,8 @@ def failover_needs(state: ShareState) -> Iterator[NodeNeed]:
                     *agent_installation_steps(node),
                     *definition_steps(node, volume.definition, restart=True),
                 ),
-                consequences=() if flushes_changes else (samba_restart_consequence(), durability_consequence()),
+                consequences=(
+                    *([samba_restart_consequence()] if restarts_samba else ()),
+                    *(() if flushes_changes else [durability_consequence()]),
+                ),
             )

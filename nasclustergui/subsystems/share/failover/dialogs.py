@@ -13,7 +13,6 @@ from nasclustergui.subsystems.share.dialogs import FactsForm
 from nasclustergui.subsystems.share.domain.login_fields import DomainLoginFields
 from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
 from nasclustergui.subsystems.share.failover.move_plans import (
-    move_targets,
     plan_change_volume_address,
     plan_grow_failover_volume,
     plan_move_failover_volume,
@@ -21,6 +20,7 @@ from nasclustergui.subsystems.share.failover.move_plans import (
 from nasclustergui.subsystems.share.failover.plans import plan_create_failover_volume, plan_delete_failover_volume
 from nasclustergui.subsystems.share.failover.read import FailoverFacts, read_failover_facts
 from nasclustergui.subsystems.share.failover.session import read_creation_facts
+from nasclustergui.subsystems.share.holders.placement import move_targets
 from nasclustergui.subsystems.share.holders.validation import parse_volume_size
 from nasclustergui.subsystems.share.model.failover import FailoverVolumeSpec
 from nasclustergui.subsystems.share.table import ShareDialogContext
@@ -52,13 +52,16 @@ class CreateFailoverVolumeDialog(PlanForm):
         self.address = QLineEdit()
         self.keeps_timeouts = QCheckBox(_("Keep Ceph's timeouts, even if its disks are fast"))
         self._room = Label("", "body", wrap=True)
+        note = _("Volumes with the same address are served by one node. With an unused one, another node serves this.")
+        self._address_note = Label(note, "body", wrap=True)
+        self._address_note.hide()
         self.revalidate_on_change(self.keeps_timeouts)
         fields = side_by_side(
             self.add_field("name", _("Name"), self.name),
             self.add_field("size", _("Size, such as 500GB"), self.volume_size),
             self.add_field("address", _("Floating address"), self.address),
         )
-        self.build_form(fields, self._room, self.keeps_timeouts)
+        self.build_form(fields, self._room, self._address_note, self.keeps_timeouts)
         reading = reader.read(self, read_creation_facts, self.show_facts, self.show_facts)
         self.finished.connect(lambda _result: reading.cancel())
 
@@ -66,6 +69,7 @@ class CreateFailoverVolumeDialog(PlanForm):
         self._facts = facts
         if isinstance(facts, FailoverFacts):
             self._room.set_text(_room_text(facts.pool.room_for("")))
+            self._address_note.setVisible(bool(facts.state.failover_volumes))
             if not self.address.text():
                 self.address.setText(next(iter(facts.shared_addresses), ""))
         self.refresh()

@@ -29,9 +29,13 @@ def failover_problems(state: ShareState) -> Iterator[Problem]:
     yield from _pool_problems(state)
     yield from flush_problems(state)
     if state.failover_volumes:
+        from nasclustergui.subsystems.share.failover.referrals import referral_problems
         from nasclustergui.subsystems.share.failover.rescue.health import rescue_problems
+        from nasclustergui.subsystems.share.holders.placement import placement_problems
 
         yield from rescue_problems(state)
+        yield from referral_problems(state)
+        yield from placement_problems(state)
 
 
 def service_problems(state: ShareState, service: VolumeService) -> Iterator[Problem]:

@@ -9,7 +9,6 @@ from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size
-from nasclustergui.subsystems.share.availability import judge_volume
 from nasclustergui.subsystems.share.ctdb.plans import plan_move_address
 from nasclustergui.subsystems.share.domain.volume_names import name_update_steps
 from nasclustergui.subsystems.share.failover.addresses import address_addition, usable_address
@@ -17,19 +16,14 @@ from nasclustergui.subsystems.share.failover.read import FailoverFacts
 from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.holders import steps
 from nasclustergui.subsystems.share.holders.consequences import address_consequence
+from nasclustergui.subsystems.share.holders.placement import move_targets
 from nasclustergui.subsystems.share.holders.pool_settings import room_steps
 from nasclustergui.subsystems.share.holders.validation import require_room
-from nasclustergui.subsystems.share.model.failover import FailoverVolume, VolumeDefinition
+from nasclustergui.subsystems.share.model.failover import VolumeDefinition
 from nasclustergui.subsystems.share.model.failover_faults import agent_fault, outage_reason
 from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
-
-
-def move_targets(state: ShareState, volume: FailoverVolume) -> list[str]:
-    """Return the nodes to which the volume can move, those with the fewest addresses first."""
-    others = judge_volume(state, volume).standby_nodes
-    return sorted(others, key=lambda node: len(state.addresses_on(node)))
 
 
 @rebuildable_from_fresh_state

@@ -25,7 +25,7 @@ def backup_consequence() -> Consequence:
 
 
 def address_consequence(address: str, siblings: Sequence[str] = ()) -> Consequence:
-    title = _("Clients reach the volume's shares only at {address}").format(address=address)
+    title = _("The volume's shares are served at {address}").format(address=address)
     text = _("It moves together with {volumes}.").format(volumes=summarize_names(siblings)) if siblings else ""
     return Consequence(Severity.INFO, title, text)
 

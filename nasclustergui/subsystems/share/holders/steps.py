@@ -92,7 +92,7 @@ def is_mounted(name: str, nodes: Iterable[str], *, size: int = 0) -> Postconditi
 
 
 def take_over_step(node: str, definition: VolumeDefinition) -> Step:
-    """Return the step after which the node holds a volume that has no clients yet."""
+    """Return the step after which the node holds a volume that has no clients yet, or that it holds already."""
     title = _("Move failover volume {volume} to {node}").format(volume=definition.name, node=node)
     step = Step(title, node, shell(_TAKE_ADDRESS, definition.address, timeout=120.0), driver="nodes")
     return step.with_postconditions(is_mounted(definition.name, [node]))

@@ -168,6 +168,8 @@ class VolumeAgent:
         limits_unwritten_data: Whether the kernel caps the clients' data that is only in memory.
         flushes_changes: False while its Samba runs without the library that flushes each change.
         size: The image's, or 0 if it is unknown.
+        referred_shares: Those for which the node refers clients to the volume. This does not come from the agent.
+        ignores_referrals: Whether its Samba was started without the files that have them.
     """
 
     definition: VolumeDefinition
@@ -184,6 +186,8 @@ class VolumeAgent:
     subvolume_report: SubvolumeReport | None = None
     scrub: ScrubReport | None = None
     rescue: RescueReport | None = None
+    referred_shares: tuple[str, ...] = ()
+    ignores_referrals: bool = False
 
     @property
     def is_serving(self) -> bool:

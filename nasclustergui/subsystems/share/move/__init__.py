@@ -1,1 +1,1 @@
-"""Move a share to a volume of the other kind, while its clients work."""
+"""Move a share to another volume, while its clients work."""

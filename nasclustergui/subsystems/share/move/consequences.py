@@ -5,7 +5,6 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import AccessEffect, Consequence
-from nasclustergui.core.share_volume import FailoverShareVolume
 from nasclustergui.subsystems.share.holders.consequences import durability_consequence
 from nasclustergui.subsystems.share.model.move import ShareMove, move_record
 from nasclustergui.subsystems.share.model.shares import SmbShare
@@ -46,11 +45,14 @@ def switch_consequences(
         port = with_volume_port(state, require_config(state), moved_export(move, move.export)).port
         yield Consequence(Severity.WARN, title, text.format(port=port))
     title = _("Older snapshots stay on volume {volume}").format(volume=move.source.volume)
-    if isinstance(target.share_volume, FailoverShareVolume):
+    comes_from_gluster = move.source.volume not in state.failover_volumes
+    if comes_from_gluster:
         text = _(
             "They no longer appear as previous versions, and that volume's retention removes them as before. "
             "Schedule the share's own snapshots afterwards."
         )
+    elif move.target.volume in state.failover_volumes:
+        text = _("They no longer appear as previous versions, and are deleted with the old copy. The schedules go on.")
     else:
         text = _(
             "They no longer appear as previous versions, and are deleted with the old copy. "
@@ -59,7 +61,7 @@ def switch_consequences(
     yield Consequence(Severity.INFO, title, text)
     title = _("The old copy stays in {location} until you delete it").format(location=move.source)
     yield Consequence(Severity.INFO, title, _("No share or export reaches it."))
-    if isinstance(target.share_volume, FailoverShareVolume):
+    if comes_from_gluster:
         yield durability_consequence()
 
 
@@ -68,6 +70,8 @@ def _address_consequence(source: ShareStorage, target: ShareStorage) -> Conseque
     names = ", ".join(filter(None, (target.dns_name(), *addresses)))
     title = _("Afterwards, clients reach the share at {addresses}").format(addresses=names)
     if lost := [address for address in source.client_addresses() if address not in addresses]:
-        text = _("Change the drive mappings and mounts that use {addresses}, or a name for that.")
+        text = _("Clients at {addresses} are referred there. Change those that cannot follow a referral (DFS).")
+        if target.volume not in target.state.failover_volumes:
+            text = _("Change the drive mappings and mounts that use {addresses}, or a name for that.")
         return Consequence(Severity.WARN, title, text.format(addresses=", ".join(lost)))
     return Consequence(Severity.INFO, title)

@@ -13,7 +13,7 @@ from nasclustergui.subsystems.share.model.move import move_record
 from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.move.plans import plan_move_share
 from nasclustergui.subsystems.share.move.read import MoveFacts, read_move_facts
-from nasclustergui.subsystems.share.move.validation import default_directory, target_volumes
+from nasclustergui.subsystems.share.move.validation import default_directory, no_target_error, target_volumes
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.plans.state_form import StateForm
 from nasclustergui.ui.widgets.fields import combo, side_by_side
@@ -45,7 +45,7 @@ class MoveShareDialog(StateForm[ShareState]):
     def make_plan(self) -> Plan:
         volume = self.volume.currentText()
         if not volume:
-            raise InvalidInput(_("A share can move only to a volume of the other kind."), field="volume")
+            raise no_target_error()
         return plan_move_share(
             self._state,
             self._require_facts(volume),

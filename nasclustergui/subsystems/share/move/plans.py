@@ -33,9 +33,20 @@ from nasclustergui.subsystems.share.model.state import DRIVER, ShareState
 from nasclustergui.subsystems.share.move import steps
 from nasclustergui.subsystems.share.move.consequences import copy_consequences, switch_consequences
 from nasclustergui.subsystems.share.move.exports import create_export_steps, delete_export_steps, moved_export
+from nasclustergui.subsystems.share.move.holders import (
+    departure_steps,
+    visit_consequences,
+    visit_steps,
+    visiting_volume,
+)
 from nasclustergui.subsystems.share.move.read import MoveFacts
 from nasclustergui.subsystems.share.move.steps import MountedLocation
-from nasclustergui.subsystems.share.move.validation import mount_path, refuse_unfinished_import, resolve_move
+from nasclustergui.subsystems.share.move.validation import (
+    mount_path,
+    no_target_error,
+    refuse_unfinished_import,
+    resolve_move,
+)
 from nasclustergui.subsystems.share.round_trips import VolumeRoot, new_share_steps
 from nasclustergui.subsystems.share.smb.plans import require_features, require_modules
 from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
@@ -45,9 +56,10 @@ from nasclustergui.subsystems.share.subvolumes.consequences import leftover_limi
 
 
 class _Mounts(NamedTuple):
-    """The holder of the failover volume, which is the one node that reaches both copies."""
+    """`node` makes the passes, and reaches the old copy at any time. `target_node` reaches the new one now."""
 
     node: str
+    target_node: str
     source: MountedLocation
     target: MountedLocation
 
@@ -88,14 +100,16 @@ def plan_move_share(
     previous_versions = storage.previous_versions_steps(moved, admin_node) if has_snapshots else ()
     preparation = (
         *(create_export_steps(state, share.name, record.export) if record else ()),
-        steps.install_step(mounts.node),
+        *map(steps.install_step, dict.fromkeys((mounts.node, mounts.target_node))),
         *mount.steps,
         *(() if record else (_require_empty_step(mounts, share.name),)),
         steps.store_step(admin_node.name, title, share.name, old=share.parameters, new=copying),
         _directory_step(mounts, share.name),
         *without_repeats((*limit.steps, *homes.preparation, *previous_versions)),
+        *visit_steps(state, move),
     )
     consequences = [*copy_consequences(share, move), *limit.consequences, *homes.consequences]
+    consequences += visit_consequences(state, move)
     if not storage.share_volume.has_holder:  # Those of a failover volume are about a new share's address.
         consequences += mount.consequences
     if copy_only:
@@ -106,9 +120,8 @@ def plan_move_share(
         _steps, backup_consequences = _backup_change(facts, move, cluster)
         consequences += backup_consequences
     copy = _plan_copy(state, facts, move, mount.path, cluster, copy_only=copy_only)
-    return replace(
-        _part(move, cluster, preparation, then=copy), consequences=sort_by_severity(dict.fromkeys(consequences))
-    )
+    plan = _part(move, cluster, preparation, then=copy)
+    return replace(plan, consequences=sort_by_severity(dict.fromkeys(consequences)))
 
 
 @rebuildable_from_fresh_state
@@ -119,8 +132,8 @@ def _plan_copy(
     mounts = _find_mounts(state, move, target_path)
     copy = steps.run_step(mounts.node, _("Copy the files"), "copy", move.share, mounts.target, mounts.source)
     copy = replace(copy, undo_command=steps.stop_step(mounts.node, move.share).command, undo_title=_("Stop copying"))
-    switch = None if copy_only else _plan_switch(state, facts, move, target_path, cluster)
-    return replace(_part(move, cluster, [copy], then=switch), takes_cluster_lock=False, checks_side_effects=False)
+    then = _departure(state, move, cluster) if copy_only else _plan_switch(state, facts, move, target_path, cluster)
+    return replace(_part(move, cluster, [copy], then=then), takes_cluster_lock=False, checks_side_effects=False)
 
 
 @rebuildable_from_fresh_state
@@ -166,13 +179,14 @@ def _plan_follow(state: ShareState, facts: MoveFacts, move: ShareMove, cluster: 
         unverified_reason=_("The program checks this itself."),
     )
     moved = _converted(state, share, mounts.target)
+    target_root = VolumeRoot(mounts.target_node, mounts.target.mount_path)
     follow = (
         *create_export_steps(state, share.name, move.export and moved_export(move, move.export)),
         steps.install_step(mounts.node),
         close,
         *_size_limit(state, facts, moved).steps,
         *([apply_step(storage_of(state, moved).maintaining_node(), moved)] if user_limit(moved) else ()),
-        *new_share_steps(state, share.name, move.target.volume, VolumeRoot(mounts.node, mounts.target.mount_path)),
+        *new_share_steps(state, share.name, move.target.volume, target_root),
     )
     plan = _part(move, cluster, follow, then=_plan_finish(state, facts, move, cluster))
     return replace(plan, checks_side_effects=False)
@@ -189,7 +203,17 @@ def _plan_finish(state: ShareState, facts: MoveFacts, move: ShareMove, cluster: 
         new=with_record(share.parameters, MoveRecord(MoveStage.DONE, move.source)),
     )
     backup_steps, _consequences = _backup_change(facts, move, cluster)
-    return replace(_part(move, cluster, [*backup_steps, finish], then=None), rollback_on_failure=bool(backup_steps))
+    plan = _part(move, cluster, [*backup_steps, finish], then=_departure(state, move, cluster))
+    return replace(plan, rollback_on_failure=bool(backup_steps))
+
+
+def _departure(state: ShareState, move: ShareMove, cluster: str) -> Plan | None:
+    return _plan_departure(state, move, cluster) if visiting_volume(state, move) else None
+
+
+@rebuildable_from_fresh_state
+def _plan_departure(state: ShareState, move: ShareMove, cluster: str) -> Plan:
+    return _part(move, cluster, departure_steps(state, move), then=None)
 
 
 def _part(move: ShareMove, cluster: str, own_steps: Sequence[Step], *, then: Plan | None) -> Plan:
@@ -209,16 +233,18 @@ def _part(move: ShareMove, cluster: str, own_steps: Sequence[Step], *, then: Pla
 
 def _find_mounts(state: ShareState, move: ShareMove, target_path: str) -> _Mounts:
     """`target_path` is where a plan that comes before mounts the new volume, or ""."""
-    is_target_failover = move.target.volume in state.failover_volumes
-    holder = require_holder(state, move.target.volume if is_target_failover else move.source.volume)
-    source = MountedLocation(move.source, mount_path(holder, move.source.volume))
-    target = MountedLocation(move.target, target_path or mount_path(holder, move.target.volume))
-    for place in (source, target):
+    volumes = (move.source.volume, move.target.volume)
+    holders = [require_holder(state, volume) for volume in volumes if volume in state.failover_volumes]
+    if not holders:
+        raise no_target_error()
+    source_node = holders[0]
+    target_node = holders[-1]
+    source = MountedLocation(move.source, mount_path(source_node, move.source.volume))
+    target = MountedLocation(move.target, target_path or mount_path(target_node, move.target.volume))
+    for node, place in ((source_node, source), (target_node, target)):
         if not place.mount_path:
-            raise InvalidInput(
-                _("{node} cannot reach {location} now.").format(node=holder.name, location=place.location)
-            )
-    return _Mounts(holder.name, source, target)
+            raise InvalidInput(_("{node} cannot reach {location} now.").format(node=node.name, location=place.location))
+    return _Mounts(source_node.name, target_node.name, source, target)
 
 
 def _registry_node(state: ShareState, *, avoided: str) -> ShareNode:
@@ -243,13 +269,13 @@ def _size_limit(state: ShareState, facts: MoveFacts, moved: SmbShare) -> SizeLim
 def _require_empty_step(mounts: _Mounts, share: str) -> Step:
     title = _("Check that {location} is empty").format(location=mounts.target.location)
     command = steps.move_command("require-empty", share, mounts.target)
-    return Step(title, mounts.node, command, DRIVER, unverified_reason=_("The program checks this itself."))
+    return Step(title, mounts.target_node, command, DRIVER, unverified_reason=_("The program checks this itself."))
 
 
 def _directory_step(mounts: _Mounts, share: str) -> Step:
     title = _("Prepare the directory {path}").format(path=mounts.target.location)
     command = steps.move_command("create", share, mounts.target)
-    return Step(title, mounts.node, command, DRIVER, unverified_reason=_("The program checks this itself."))
+    return Step(title, mounts.target_node, command, DRIVER, unverified_reason=_("The program checks this itself."))
 
 
 def _backup_change(facts: MoveFacts, move: ShareMove, cluster: str) -> tuple[list[Step], list[Consequence]]:

@@ -13,18 +13,28 @@ from nasclustergui.subsystems.share.model.nfs import NfsExport
 from nasclustergui.subsystems.share.model.nodes import ShareNode
 from nasclustergui.subsystems.share.model.shares import SmbShare
 from nasclustergui.subsystems.share.model.state import ShareState
-from nasclustergui.subsystems.share.storage.lookup import shareable_volumes, storage_named
+from nasclustergui.subsystems.share.storage.lookup import shareable_volumes
 
 _MODULES_WITH_INODE_KEYS = ("acl_tdb", "xattr_tdb", "streams_depot")
 
 
 def target_volumes(state: ShareState, share: SmbShare) -> list[str]:
-    """Return the volumes of the other kind, or the one to which a move has yet to be finished."""
+    """Return the volumes that the share can move to, or the one to which a move has yet to be finished."""
     record = move_record(share)
     if record and record.stage is MoveStage.SWITCHED:
         return [share.volume]
-    volumes = shareable_volumes(state)
-    return [name for name in volumes if type(state.share_volume(name)) is not type(share.share_volume)]
+    others = (name for name in shareable_volumes(state) if name != share.volume)
+    return [name for name in others if _has_failover_volume(state, share, name)]
+
+
+def _has_failover_volume(state: ShareState, share: SmbShare, volume: str) -> bool:
+    """Its holder does the copying."""
+    return not state.failover_volumes.keys().isdisjoint((share.volume, volume))
+
+
+def no_target_error() -> InvalidInput:
+    text = _("A share can move to another failover volume, or between a failover volume and a GlusterFS volume.")
+    return InvalidInput(text, field="volume")
 
 
 def default_directory(share: SmbShare, volume: str) -> str:
@@ -41,11 +51,10 @@ def resolve_move(state: ShareState, share: SmbShare, volume: str, directory: str
     if volume == share.volume:
         text = _("Share {name} is already on volume {volume}.").format(name=share.name, volume=volume)
         raise AlreadyInEffect(text, field="volume")
-    storage = storage_named(state, volume)
     if volume not in shareable_volumes(state):
         raise InvalidInput(_("There is no started volume named “{volume}”.").format(volume=volume), field="volume")
-    if type(storage.share_volume) is type(share.share_volume):
-        raise InvalidInput(_("A share can move only to a volume of the other kind."), field="volume")
+    if not _has_failover_volume(state, share, volume):
+        raise no_target_error()
     target = ShareLocation(volume, default_directory(share, volume) if directory is None else directory.strip("/"))
     record = move_record(share)
     if record and record.stage is MoveStage.SWITCHED:

@@ -29,7 +29,7 @@ from nasclustergui.subsystems.share.permissions.dialogs import EffectiveAccessDi
 from nasclustergui.subsystems.share.sessions.view import ShareFilesTable
 from nasclustergui.subsystems.share.size_limits.usage import usage_text
 from nasclustergui.subsystems.share.smb.columns import ShareFigures, columns_with_figures, session_count
-from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog
+from nasclustergui.subsystems.share.smb.connect_dialog import ConnectDialog
 from nasclustergui.subsystems.share.smb.presets import purpose_title
 from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.subsystems.share.usage.dialogs import UsageDialog
@@ -143,7 +143,7 @@ class SharesTable(ShareStateTable[SmbShare]):
         self.show_dialog(dialog)
 
     def _show_how_to_connect(self, share: SmbShare) -> None:
-        self.show_dialog(ConnectDialog(self.state, share, self._profile, self.window()))
+        self.show_dialog(self.build_action_dialog(ConnectDialog, share.name))
 
 
 def _share_facts(state: ShareState, share: SmbShare) -> list[Fact]:

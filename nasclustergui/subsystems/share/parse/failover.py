@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
 from nasclustergui.subsystems.share.model.failover import (
@@ -28,15 +29,22 @@ def parse_agents(data: Mapping[str, Any]) -> Iterator[VolumeAgent]:
         status = _json_object(files["status"])
         scrub = parse_scrub_report(_json_object(files.get("scrub", "")))
         rescue = parse_rescue_report(_json_object(files.get("rescue", "")))
+        silent = VolumeAgent(
+            definition,
+            is_mounted=is_mounted,
+            scrub=scrub,
+            rescue=rescue,
+            referred_shares=tuple(files.get("referrals", ())),
+            ignores_referrals=bool(data.get("ignores_referrals")),
+        )
         if status.get("phase") not in set(AgentPhase) or data["uptime"] - status["uptime"] > _SILENT_SECONDS:
-            yield VolumeAgent(definition, is_mounted=is_mounted, scrub=scrub, rescue=rescue)
+            yield silent
             continue
         space = status["space"]
         pool = status["pool"]
-        yield VolumeAgent(
-            definition,
-            AgentPhase(status["phase"]),
-            is_mounted=is_mounted,
+        yield replace(
+            silent,
+            phase=AgentPhase(status["phase"]),
             error=status["error"],
             ceph_error=status["ceph_error"],
             is_given_up=status["is_given_up"],
@@ -45,8 +53,6 @@ def parse_agents(data: Mapping[str, Any]) -> Iterator[VolumeAgent]:
             size=status["size"],
             space=space and VolumeSpace(space["size"], space["used"], space["available"], space["metadata_available"]),
             pool=pool and PoolSpace(pool["stored"], pool["available"]),
-            scrub=scrub,
-            rescue=rescue,
         )
 
 

@@ -1,4 +1,4 @@
-"""The restart with which smbd gets the guard of the recycle bins and the library for failover volumes."""
+"""The restart with which smbd gets the guard of the recycle bins, and what failover volumes need."""
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _

@@ -5,6 +5,7 @@ from ipaddress import IPv4Interface
 
 from nasclustergui.core.failover_volumes import CTDB_LOCK_OBJECT, FAILOVER_CEPH_USER, FAILOVER_POOL
 from nasclustergui.core.internal_names import CLUSTER_LOCK
+from nasclustergui.subsystems.share.announcements.model import ANNOUNCE_PARAMETER
 from nasclustergui.subsystems.share.holders.local_locks import LOCAL_LOCK_PARAMETERS
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts
@@ -97,5 +98,7 @@ def samba_section(spec: SmbClusterSpec, node: SmbNodeFacts) -> str:
         lines += ["server role = standalone server", "load printers = no", "disable spoolss = yes"]
     if spec.has_lock_in_ceph:
         lines += (f"{name} = {value}" for name, value in LOCAL_LOCK_PARAMETERS.items())
+    if spec.announces_name:
+        lines.append(f"{ANNOUNCE_PARAMETER} = yes")
     lines.append("include = registry")
     return "# Clustered SMB, set up by NAS Cluster GUI\n[global]\n" + "".join(f"   {line}\n" for line in lines)

@@ -32,6 +32,7 @@ class SmbClusterSpec:
         addresses: The floating addresses, with or without their prefix length.
         name: The NetBIOS name that all nodes share.
         has_lock_in_ceph: Whether the pool of the failover volumes holds the cluster lock instead.
+        announces_name: Whether a new cluster announces its name with mDNS and WS-Discovery.
     """
 
     volume: str = ""
@@ -40,6 +41,7 @@ class SmbClusterSpec:
     name: str = ""
     workgroup: str = ""
     has_lock_in_ceph: bool = False
+    announces_name: bool = False
 
 
 @dataclass(frozen=True)

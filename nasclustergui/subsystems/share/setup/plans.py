@@ -13,7 +13,7 @@ from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warni
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.share.announcements.steps import member_announcer_steps
+from nasclustergui.subsystems.share.announcements.steps import announcer_steps, member_announcer_steps
 from nasclustergui.subsystems.share.holders.facts import PACKAGES as FAILOVER_PACKAGES
 from nasclustergui.subsystems.share.holders.steps import failover_member_steps
 from nasclustergui.subsystems.share.holders.validation import require_capable_holder
@@ -68,6 +68,7 @@ def smb_setup_steps(
         steps.add_to_profile_step(node.name) for node in all_nodes if node.name not in facts.profile.share.nodes
     ]
     if facts.ctdb_members:
+        spec = replace(spec, announces_name=False)  # A new member does as the others do.
         validation.check_same_cluster(facts.default_spec, spec)
         if not joining:
             return LifecycleSteps(tuple(profile_steps))
@@ -138,7 +139,10 @@ def _preparation_steps(
     yield from member_mount_steps(facts, spec, joining)
     yield from member_cleaner_steps(facts, joining)
     for node in joining:
-        yield from member_announcer_steps(facts.share_state, node.name, node.firewall)
+        if spec.announces_name:
+            yield from announcer_steps(node.name, node.firewall)
+        else:
+            yield from member_announcer_steps(facts.share_state, node.name, node.firewall)
         yield from failover_member_steps(facts.share_state, node.name)
     if spec.volume:
         yield steps.lock_directory_step(first.name, spec.volume)

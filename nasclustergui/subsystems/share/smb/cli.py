@@ -42,7 +42,13 @@ from nasclustergui.subsystems.share.permissions.closing_plans import plan_close_
 from nasclustergui.subsystems.share.size_limits.usage import usage_text
 from nasclustergui.subsystems.share.smb.bin_plans import plan_empty_recycle_bins
 from nasclustergui.subsystems.share.smb.columns import share_json, share_table
-from nasclustergui.subsystems.share.smb.connect import connection_texts, server_addresses, server_names
+from nasclustergui.subsystems.share.smb.connect import (
+    connection_lines,
+    connection_texts,
+    name_json,
+    server_addresses,
+    server_names,
+)
 from nasclustergui.subsystems.share.smb.folders import read_plain_folders
 from nasclustergui.subsystems.share.smb.plans import (
     plan_create_share,
@@ -54,6 +60,7 @@ from nasclustergui.subsystems.share.smb.presets import preset_spec
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.protection import ShareProtection, default_protection
 from nasclustergui.subsystems.share.smb.protection_plans import plan_protect_shares
+from nasclustergui.subsystems.share.smb.server_name import look_up_server_name, name_route
 from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
 from nasclustergui.subsystems.share.storage.lookup import storage_named
 
@@ -75,17 +82,17 @@ def show(session: Session, options: Namespace) -> Exit:
     state = read_configured_state(session)
     share = state.require_share(options.name)
     addresses = server_addresses(state, share, session.profile)
-    texts = connection_texts(share, server_names(state, share, session.profile)[0])
+    server = server_names(state, share, session.profile)[0]
+    by_name = name_route(state, share, look_up_server_name(state))
     routes = other_routes(state, share)
     health = assess_health(options, "share", state)
     homes = homes_in(state, share)
     if options.json:
         homes_data = {"home_folders": to_json_data(homes)}
-        connect = {system.lower(): text for system, text in texts.items()}
+        connect = {system.lower(): text for system, text in connection_texts(share, server).items()}
         (data,) = health.add_to_json([share_json(state, share)], [smb_share_path(share.name)])
-        print_json(
-            data | {"addresses": addresses, "connect": connect, "other_routes": to_json_data(routes)} | homes_data
-        )
+        access = {"addresses": addresses, "connect": connect, "other_routes": to_json_data(routes)}
+        print_json(data | access | name_json(share, by_name) | homes_data)
         return Exit.OK
     print_table(share_table(state, [share], health))
     if status := state.import_status(share.name):
@@ -106,8 +113,10 @@ def show(session: Session, options: Namespace) -> Exit:
     for name, value in share.parameters.items():
         print_line(f"{name} = {value}")
     print_line()
-    for system, text in texts.items():
-        print_line(f"{system}: {text}")
+    for label, text in connection_lines(share, by_name, server):
+        print_line(f"{label}: {text}")
+    if by_name.remark:
+        print_line(by_name.remark)
     return Exit.OK
 
 

@@ -1,4 +1,4 @@
-"""The dialogs that create and edit a share, and that show how to connect to it."""
+"""The dialogs that create and edit a share."""
 
 from contextlib import suppress
 from dataclasses import replace
@@ -11,7 +11,6 @@ from PySide6.QtWidgets import QCheckBox, QHBoxLayout, QLineEdit, QSpinBox, QWidg
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.profile import Profile
 from nasclustergui.core.share_volume import VolumeFeature
 from nasclustergui.core.units import parse_size
 from nasclustergui.subsystem.quotas import VolumeQuotas
@@ -28,22 +27,18 @@ from nasclustergui.subsystems.share.model.share_spec import (
     SharePurpose,
     ShareSpec,
 )
-from nasclustergui.subsystems.share.model.shares import SmbShare
-from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.nfs.risk_dialogs import RiskCheckBoxes
 from nasclustergui.subsystems.share.size_limits.usage import has_differing_size
-from nasclustergui.subsystems.share.smb.connect import connection_texts, server_names
 from nasclustergui.subsystems.share.smb.folders import read_plain_folders
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share, require_features
 from nasclustergui.subsystems.share.smb.presets import preset_spec, purpose_description, purpose_title
 from nasclustergui.subsystems.share.smb.protection import ShareProtection, possible_protection
-from nasclustergui.subsystems.share.storage.lookup import shareable_volumes, storage_named, storage_of
+from nasclustergui.subsystems.share.storage.lookup import shareable_volumes, storage_named
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.dialogs.form import FormDialog
-from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.widgets.fields import combo, side_by_side
 from nasclustergui.ui.widgets.list_fields import LinesEdit, SuggestionsField
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, CopyableLine, Field, Label, as_widget, button, col, row
+from nasclustergui.ui.widgets.parts import Field, Label, as_widget, col, row
 
 _UNNAMED_FOLDER = "%"  # Stands for the new folder until the share has a name. No share can have this one.
 
@@ -323,41 +318,3 @@ class EditShareDialog(_ShareForm):
         return plan_edit_share(
             self._state, self._name, changes, self._cluster_name, quotas, accepted=self.risks.accepted()
         )
-
-
-class ConnectDialog(DialogFrame):
-    """`lines` has the text to copy for each operating system."""
-
-    def __init__(self, state: ShareState, share: SmbShare, profile: Profile, parent: QWidget) -> None:
-        subtitle = _("Copy these settings to the client machines; nothing is changed here")
-        super().__init__(
-            _("Connect to {name}").format(name=share.name), subtitle, profile, QSize(760, 0), parent=parent
-        )
-        self._share = share
-        self.address = combo((name, name) for name in server_names(state, share, profile))
-        instructions = {
-            "Windows": _("Windows: in the address bar of File Explorer"),
-            "macOS": _("macOS: in the Finder, under Go › Connect to Server"),
-            "Linux": _("Linux: with the package cifs-utils"),
-        }
-        self.lines = {system: CopyableLine("") for system in instructions}
-        hint = ""
-        if storage_of(state, share).dns_name():
-            hint = _("Clients that use this name log in with Kerberos. The address keeps working, with NTLM.")
-        elif share.share_volume.has_holder:
-            hint = _("Only this address leads to the node that holds the volume.")
-        elif len(state.general_addresses) > 1:
-            hint = _("To spread the clients, give all floating addresses one DNS name.")
-        if share_spec(share).hidden:
-            hint = join_sentences(_("The share is hidden, so users must enter its full path."), hint)
-        sections = (col(Label(text, "body"), self.lines[system], gap=4) for system, text in instructions.items())
-        body = col(Field(_("Address"), self.address, hint), *sections, gap=14, margins=(24, 16, 24, 16))
-        self.set_body_and_footer(
-            body, row(FLEXIBLE_SPACE, button(_("Close"), on_click=self.accept), margins=(24, 12, 24, 12))
-        )
-        self.address.currentTextChanged.connect(self._show_address)
-        self._show_address(self.address.currentText())
-
-    def _show_address(self, address: str) -> None:
-        for system, text in connection_texts(self._share, address).items():
-            self.lines[system].set_text(text)

@@ -19,13 +19,25 @@ from nasclustergui.subsystems.share.failover.dialogs import (
     RegisterVolumeNameDialog,
 )
 from nasclustergui.subsystems.share.page.page import SharesPage
-from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog
+from nasclustergui.subsystems.share.smb.connect_dialog import ConnectDialog
+from nasclustergui.subsystems.share.smb.dialogs import CreateShareDialog
 from nasclustergui.subsystems.share.usage.dialogs import UsageDialog
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import JobRunner
+from nasclustergui.ui.widgets.labels import Label
 from tests.gui.page_pictures import save_screenshot, show_with_header
-from tests.support.failover_states import ADDRESS, DNS_NAME, GIVEN_UP, HEALTHY, IN_DOMAIN, PROJECTS, REGISTERED, facts
+from tests.support.failover_states import (
+    ADDRESS,
+    DNS_NAME,
+    GIVEN_UP,
+    HEALTHY,
+    IN_DOMAIN,
+    PROJECTS,
+    REFERRING,
+    REGISTERED,
+    facts,
+)
 from tests.support.shares import OFFICE, PROFILE
 
 SIZE = QSize(1142, 560)
@@ -90,12 +102,29 @@ def test_volume_is_registered_and_clients_are_then_given_its_name(page: SharesPa
     dialog.login_fields.password.setText("domain-password")
     dialog.refresh()
     assert dialog.plan.title == f"Register failover volume fast as {DNS_NAME}"
-    connect = ConnectDialog(REGISTERED, PROJECTS, PROFILE, page)
+    connect = ConnectDialog(DialogContext(REGISTERED, PROFILE, page, BackgroundReader()), PROJECTS.name)
     assert connect.address.currentText() == DNS_NAME
     for shown, name in ((dialog, "register"), (connect, "connect")):
         shown.show()
         save_screenshot(shown, output / f"failover-volume-{name}.png")
         shown.close()
+
+
+@pytest.mark.parametrize(
+    ("found", "server", "hint"), [(("10.20.0.201",), "nas", "DFS"), ((), ADDRESS, "A record")], ids=("nas", "unknown")
+)
+def test_clients_are_given_the_name_once_it_has_resolved(
+    page: SharesPage, qtbot: QtBot, output: Path, name_records: dict, found: tuple[str, ...], server: str, hint: str
+) -> None:
+    name_records["nas"] = found
+    jobs = JobRunner()
+    dialog = ConnectDialog(DialogContext(REFERRING, PROFILE, page, BackgroundReader(jobs, lambda: None)), PROJECTS.name)
+    qtbot.waitUntil(lambda: any(hint in label.text() for label in dialog.address_field.findChildren(Label)))
+    assert dialog.lines["Windows"].text() == rf"\\{server}\projects"
+    assert dialog.address.findText(ADDRESS) >= 0
+    dialog.show()
+    save_screenshot(dialog, output / f"connect-{server}.png")
+    dialog.close()
 
 
 def test_usage_is_scanned_on_the_holder(qtbot: QtBot, output: Path) -> None:
