@@ -137,6 +137,17 @@ def test_stale_referral_is_removed_or_else_reported(office: Lab) -> None:
     assert_all_open(office, ["sales"], EVERY_ADDRESS)
 
 
+def test_upgrade_gives_an_earlier_samba_its_referrals(office: Lab) -> None:
+    n = holders(office)["third"]
+    drop_in = "/etc/systemd/system/smbd.service.d/nascluster-volumes.conf"
+    office.sh(n, f"sed -i '/^Exec.*Pre.*referrals/d' {drop_in} && systemctl daemon-reload && systemctl restart smbd")
+    assert "NT_STATUS_BAD_NETWORK_NAME" in by_name(office, ADDRESSES["third"], "sales", "ls")
+    assert "open only at their volume's address" in run_app(office, "share", "list")
+    run_app(office, "cluster", "upgrade", "--yes")
+    assert_all_open(office, SHARES, EVERY_ADDRESS)
+    assert run_app(office, "drift") == "No drift\n"
+
+
 def test_deleted_share_leaves_no_referral(office: Lab) -> None:
     run_app(office, "share", "delete", "secret", "--yes")
     for n in office.spec.numbers:
