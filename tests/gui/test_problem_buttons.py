@@ -158,7 +158,7 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
             assert key in ("", page.tables[tab].tree.current_key())
         case ["consul", "datacenter"]:
             assert page.datacenter == subject
-        case ["k3s", "certificates"] | ["consul", "recover"]:
+        case ["k3s", "certificates"] | ["consul", "recover"] | ["storage", "add-space"]:
             assert opened_dialog
         case ["share", "users"]:
             assert page.page_id == "people"

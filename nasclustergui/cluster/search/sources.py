@@ -13,7 +13,7 @@ from nasclustergui.cluster.file_server.protection.actions import SHOW_DATA_ACTIO
 from nasclustergui.cluster.nodes.actions import node_actions
 from nasclustergui.cluster.search.index import SearchIndex
 from nasclustergui.cluster.services.actions import service_actions
-from nasclustergui.cluster.storage.actions import REPLACE_DISK_ACTION, SHOW_DISKS_ACTION
+from nasclustergui.cluster.storage.actions import ADD_SPACE_ACTION, REPLACE_DISK_ACTION, SHOW_DISKS_ACTION
 from nasclustergui.core.actions import action_items
 from nasclustergui.core.bugs import as_nas_error, log_bug
 from nasclustergui.core.errors import Cancelled
@@ -73,6 +73,10 @@ def _stateless_items(state: ClusterState, _job: Job) -> Iterator[SearchItem]:
         "activity",
         parent_name=_("Nodes"),
         keywords=keywords,
+    )
+    keywords = "more space grow expand enlarge capacity full new disks buy"
+    yield SearchItem(
+        _("Add space…"), ADD_SPACE_ACTION, SearchKind.ACTION, "plus", parent_name=_("Storage"), keywords=keywords
     )
     yield from offer_items(state)
 

@@ -43,6 +43,13 @@ def test_disks_that_gain_nothing_are_refused_with_what_is_missing() -> None:
     assert "without disks for node3" in refusal.value.hint
 
 
+def test_failed_disk_must_be_replaced_first() -> None:
+    volume = failover_volume()
+    osds = (replace(volume.ceph.osds[0], is_up=False, is_in=False), *volume.ceph.osds[1:])
+    with pytest.raises(InvalidInput, match="A disk of node1 is not working"):
+        replace(volume, ceph=replace(volume.ceph, osds=osds)).plan(volume.candidates())
+
+
 def test_without_disks_the_unused_room_is_offered() -> None:
     assert titles(failover_volume(size=500 * GIB).plan([]))[-1].endswith("850.0 GiB")
     assert titles(failover_volume(size=500 * GIB).plan([], 600 * GIB))[-1].endswith("600.0 GiB")

@@ -28,7 +28,7 @@ from nasclustergui.subsystems.ceph.reservation import claimed_bytes
 from nasclustergui.subsystems.share.failover.move_plans import plan_grow_failover_volume
 from nasclustergui.subsystems.share.failover.read import FailoverFacts
 from nasclustergui.subsystems.share.holders.facts import OsdDisk, PoolFacts
-from nasclustergui.subsystems.share.holders.pool_settings import require_working_disks
+from nasclustergui.subsystems.share.holders.validation import failed_disk_error
 
 _FILE_DATA_FRACTION = 0.996  # btrfs stores two copies of a checksum for each block, and of its extent.
 _UNEVEN_FRACTION = 0.05
@@ -134,7 +134,8 @@ def plan_add_failover_space(
     before = _pool_with(facts.pool, ceph, (), {})
     pool = _pool_with(facts.pool, ceph, surveys, disks)
     has_new_disks = len(pool.disks) > len(before.disks)
-    require_working_disks(pool)
+    if failed := [osd.node or osd.name for osd in ceph.osds if not osd.is_up]:
+        raise failed_disk_error(failed)
     if has_new_disks and pool.room_for(name) <= max(before.room_for(name), volume.size):
         raise InvalidInput(_("These disks add no space."), hint=join_sentences(*_unevenness_notes(pool)))
     if not size and pool.room_for(name) <= volume.size:

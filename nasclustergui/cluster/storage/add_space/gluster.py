@@ -118,13 +118,16 @@ class GrowingGlusterVolume:
         free = self.volume.available_bytes
         reserve = int(self.size * (1 - _WRITABLE_FRACTION))
         whole = replace(self.volume, bricks=(*self.volume.bricks, *added.bricks))
+        notes = [_leftover_text(self.volume, disks, sets), _waste_text(self.volume, sets)]
+        if not disks and _may_need_rebalance(self.volume):
+            notes.append(_("Without new disks, the plan spreads the files over the present ones."))
         return SpaceEstimate(
             size_before=self.size,
             size=self.size + growth,
             gain=gain,
             free=None if free is None else max(0, free - reserve) + gain,
             tolerance=_tolerance_text(min(tolerated_failures(whole, index) for index in range(len(whole.brick_sets)))),
-            notes=tuple(filter(None, (_leftover_text(self.volume, disks, sets), _waste_text(self.volume, sets)))),
+            notes=tuple(filter(None, notes)),
         )
 
     def plan(self, disks: Sequence[Disk], size: int = 0) -> Plan:
@@ -177,12 +180,17 @@ def plan_add_gluster_space(
 def _plan_unfinished_rebalance(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     if running_rebalance(volume):
         return plan_monitor_rebalance(volume, state, cluster)
+    if _may_need_rebalance(volume):
+        return plan_rebalance(volume, state, cluster)
+    raise AlreadyInEffect(_("The volume already has all the room on its disks."), hint=str(no_disks_error()))
+
+
+def _may_need_rebalance(volume: Volume) -> bool:
+    """GlusterFS lists only its last rebalance, which may be older than the newest set."""
     states = [task.state for task in volume.tasks if task.kind is TaskKind.REBALANCE]
     free = [(brick.free or 0) / brick.size for brick in volume.bricks if brick.size and not brick.arbiter]
     is_uneven = max(free, default=0) - min(free, default=0) > _UNEVEN_FRACTION
-    if len(volume.brick_sets) > 1 and (is_uneven or TaskState.COMPLETED not in states):
-        return plan_rebalance(volume, state, cluster)
-    raise AlreadyInEffect(_("The volume already has all the room on its disks."), hint=str(no_disks_error()))
+    return len(volume.brick_sets) > 1 and (is_uneven or TaskState.COMPLETED not in states)
 
 
 def _uses_thin_lvm(volume: Volume) -> bool:

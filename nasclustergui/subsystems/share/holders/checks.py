@@ -9,7 +9,7 @@ from nasclustergui.core.check_args import JSON
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Resolution
 from nasclustergui.core.failover_volumes import BACKFILLFULL_RATIO, FAILOVER_COPIES
-from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.patience import Obstacle
@@ -20,6 +20,7 @@ from nasclustergui.core.units import format_count, format_percent, format_size
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.share.holders.facts import PoolFacts
 from nasclustergui.subsystems.share.holders.read import read_pool_facts
+from nasclustergui.subsystems.share.holders.validation import failed_disk_error
 from nasclustergui.subsystems.share.model.failover import AgentPhase
 from nasclustergui.subsystems.share.parse.status import parse_status
 from nasclustergui.subsystems.share.query import query_node
@@ -73,9 +74,9 @@ class CopiesAreSpread(Check[Nodes], postcondition="failover-copies-spread"):
 
     def find_obstacle(self, pool: PoolFacts) -> Obstacle | None:
         again = _("Make the same change again to continue.")
-        if hosts := dict.fromkeys(disk.host for disk in pool.disks if not disk.is_up):
-            text = _("A disk of {nodes} is not working.").format(nodes=summarize_names(hosts))
-            return Obstacle(text, advice=join_sentences(_("Start the node or replace the disk first."), again))
+        if pool.failed_hosts:
+            error = failed_disk_error(pool.failed_hosts)
+            return Obstacle(str(error), advice=join_sentences(error.hint, again))
         advice = join_sentences(_("Check Ceph's health."), again)
         if pool.unsettled_groups or not pool.groups:
             text = _("{done} of {total} parts are in their place. Objects left to move: {objects}.").format(

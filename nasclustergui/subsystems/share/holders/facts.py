@@ -76,6 +76,11 @@ class PoolFacts:
     unsettled_groups: int = 0
     misplaced_objects: int = 0
     options: Mapping[str, str] = field(default_factory=dict)
+    has_osds_out: bool = False
+
+    @property
+    def failed_hosts(self) -> list[str]:
+        return [disk.host for disk in self.disks if not disk.is_up]
 
     @property
     def host_disks(self) -> list[HostDisk]:

@@ -6,7 +6,7 @@ Each function takes the pool as it will be, with its new disks and sizes. See do
 from collections.abc import Iterator
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
 from nasclustergui.core.failover_volumes import (
     FAILOVER_COPIES,
@@ -19,13 +19,14 @@ from nasclustergui.core.failover_volumes import (
     placement_group_count,
     replicated_bytes,
 )
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.holders.checks import FULLEST_FRACTION, CopiesAreSpread
 from nasclustergui.subsystems.share.holders.facts import PoolFacts
+from nasclustergui.subsystems.share.holders.validation import failed_disk_error
 from nasclustergui.subsystems.share.model.state import DRIVER
 
 _TIMEOUT = 120.0
@@ -43,14 +44,9 @@ def room_steps(pool: PoolFacts, node: str) -> LifecycleSteps:
     settings = pool_setting_steps(pool, node)
     if fits_on_each_disk(pool.host_disks, pool.claimed_bytes):
         return settings
-    require_working_disks(pool)
+    if pool.failed_hosts:
+        raise failed_disk_error(pool.failed_hosts)
     return settings._replace(steps=(*settings.steps, rebalance_step(pool, node)))
-
-
-def require_working_disks(pool: PoolFacts) -> None:
-    if hosts := dict.fromkeys(disk.host for disk in pool.disks if not disk.is_up):
-        text = _("A disk of {nodes} is not working.").format(nodes=summarize_names(hosts))
-        raise InvalidInput(text, hint=_("Start the node or replace the disk first."))
 
 
 def pool_setting_steps(pool: PoolFacts, node: str) -> LifecycleSteps:
@@ -101,7 +97,7 @@ def _rebuild_steps(pool: PoolFacts, rebuild: AutomaticRebuild, node: str) -> Ite
     """A value of the administrator's stays for as long as Ceph's default would do."""
     value = pool.options.get(f"mon/{REBUILD_OPTION}")
     current = next((each for each in AutomaticRebuild if each.printed_value == value), AutomaticRebuild.CEPH_DEFAULT)
-    if rebuild is current:
+    if rebuild is current or (rebuild < current and pool.has_osds_out):  # They may return.
         return
     step = _ceph_step(rebuild.step_title, node, *rebuild.ceph_arguments)
     if rebuild is AutomaticRebuild.CEPH_DEFAULT:

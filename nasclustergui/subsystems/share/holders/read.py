@@ -36,6 +36,7 @@ def parse_pool_facts(answers: dict[str, Any]) -> PoolFacts:
         unsettled_groups=_count_unsettled(pool, answers["groups"]) if pool else 0,
         misplaced_objects=sum(group["misplaced"] for group in answers["groups"]),
         options={f"{each['section']}/{each['name']}": each["value"] for each in answers["options"] if not each["mask"]},
+        has_osds_out=not all(osd["in"] for osd in answers["map"]["osds"]),
     )
 
 

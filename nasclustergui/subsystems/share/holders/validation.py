@@ -1,10 +1,11 @@
 """Refuse a failover volume that would not work, or that Ceph could not hold. All raise InvalidInput."""
 
 import re
+from collections.abc import Iterable
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.failover_volumes import FAILOVER_COPIES
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_size, parse_size
 from nasclustergui.subsystems.share.holders.facts import HolderFacts, PoolFacts
@@ -47,6 +48,11 @@ def require_room(pool: PoolFacts, name: str, size: int) -> None:
         text = _("Ceph has room for a volume of at most {size}.").format(size=format_size(room))
         hint = _("That allows for three copies and the other volumes. For more, add a disk to each node.")
         raise InvalidInput(text, field="size", hint=hint)
+
+
+def failed_disk_error(nodes: Iterable[str]) -> InvalidInput:
+    text = _("A disk of {nodes} is not working.").format(nodes=summarize_names(dict.fromkeys(nodes)))
+    return InvalidInput(text, hint=_("Start the node or replace the disk first."))
 
 
 def require_capable_holder(node: str, facts: HolderFacts) -> None:

@@ -54,7 +54,11 @@ def test_upgrade_sets_what_is_missing_and_lifts_only_its_own_limit() -> None:
     assert WAIT in commands(plan_pool_settings(large, "node1", "office"))
     lifted = plan_pool_settings(replace(POOL, options=SETTINGS), "node1", "office")
     assert commands(lifted) == ["ceph config rm mon mon_osd_min_in_ratio"]
-    for pool in (replace(large, options=SETTINGS), replace(POOL, options={"mon/mon_osd_min_in_ratio": "0.900000"})):
+    for pool in (
+        replace(large, options=SETTINGS),
+        replace(POOL, options=SETTINGS, has_osds_out=True),
+        replace(POOL, options={"mon/mon_osd_min_in_ratio": "0.900000"}),
+    ):
         with pytest.raises(AlreadyInEffect):
             plan_pool_settings(pool, "node1", "office")
 
