@@ -46,8 +46,10 @@ def test_disks_that_gain_nothing_are_refused_with_what_is_missing() -> None:
 def test_failed_disk_must_be_replaced_first() -> None:
     volume = failover_volume()
     osds = (replace(volume.ceph.osds[0], is_up=False, is_in=False), *volume.ceph.osds[1:])
+    volume = replace(volume, ceph=replace(volume.ceph, osds=osds))
+    assert "may fail" not in volume.estimate([]).tolerance
     with pytest.raises(InvalidInput, match="A disk of node1 is not working"):
-        replace(volume, ceph=replace(volume.ceph, osds=osds)).plan(volume.candidates())
+        volume.plan(volume.candidates())
 
 
 def test_without_disks_the_unused_room_is_offered() -> None:

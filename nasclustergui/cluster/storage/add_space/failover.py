@@ -78,12 +78,15 @@ class GrowingFailoverVolume:
         size = max(self.size, min(size or room, room))
         gain = int((size - self.size) * _FILE_DATA_FRACTION)
         space = self.facts.state.failover_volumes[self.name].space
+        tolerance = _tolerance_text(pool.with_volume(self.name, size))
+        if failed := _failed_nodes(self.ceph):
+            tolerance = str(failed_disk_error(failed))
         return SpaceEstimate(
             size_before=self.size,
             size=size,
             gain=gain,
             free=space.available + gain if space else None,
-            tolerance=_tolerance_text(pool.with_volume(self.name, size)),
+            tolerance=tolerance,
             notes=tuple(_unevenness_notes(pool)) if disks else (),
         )
 
@@ -134,7 +137,7 @@ def plan_add_failover_space(
     before = _pool_with(facts.pool, ceph, (), {})
     pool = _pool_with(facts.pool, ceph, surveys, disks)
     has_new_disks = len(pool.disks) > len(before.disks)
-    if failed := [osd.node or osd.name for osd in ceph.osds if not osd.is_up]:
+    if failed := _failed_nodes(ceph):
         raise failed_disk_error(failed)
     if has_new_disks and pool.room_for(name) <= max(before.room_for(name), volume.size):
         raise InvalidInput(_("These disks add no space."), hint=join_sentences(*_unevenness_notes(pool)))
@@ -157,6 +160,10 @@ def plan_add_failover_space(
         icon="plus",
         effect=effect.format(volume=name, before=format_size(volume.size), after=format_size(size)),
     )
+
+
+def _failed_nodes(ceph: CephState) -> list[str]:
+    return [osd.node or osd.name for osd in ceph.osds if not osd.is_up]
 
 
 def _paths_by_node(disks: Sequence[Disk]) -> dict[str, list[str]]:
