@@ -28,8 +28,7 @@ SHARE = "projects"
 MIB = 1 << 20
 GIB = 1 << 30
 OUT_SECONDS = 2
-SHORT_INTERVALS = (
-    "config set mgr mgr/balancer/sleep_interval 5",
+SHORT_OUT_INTERVAL = (
     f"config set mon mon_osd_down_out_interval {OUT_SECONDS}",
     "config set mon mon_osd_adjust_down_out_interval false",
     "config set mon mon_tick_interval 1",
@@ -64,7 +63,7 @@ def office(layout: Layout) -> Iterator[Lab]:
     options = {"nodes": len(layout.new_disks), "osd_mb": layout.first_disk << 10, "failover_volume": True}
     try:
         lab = Lab.up(name=name, shell="/bin/sh", etcd=False, **CEPH_LAB | options)
-        ceph.run_commands(lab.spec, *SHORT_INTERVALS)
+        ceph.run_commands(lab.spec, "config set mgr mgr/balancer/sleep_interval 5")
         create_user(lab, SMB_USER)
         run_app(lab, "share", "create", SHARE, VOLUME, "--yes")
         yield lab
@@ -88,7 +87,9 @@ def ask(lab: Lab, *words: str) -> Any:
 
 def client(lab: Lab, commands: str) -> str:
     result = smbclient(lab, ADDRESS, f"timeout {RECOVERY_SECONDS}; {commands}", share=SHARE, seconds=RECOVERY_SECONDS)
-    return result.stdout + result.stderr
+    output = result.stdout + result.stderr
+    assert result.returncode == 0 or "NT_STATUS" in output, output
+    return output
 
 
 def fill(lab: Lab, samples: list[Path], prefix: str) -> int:
@@ -96,7 +97,6 @@ def fill(lab: Lab, samples: list[Path], prefix: str) -> int:
     written = 0
     for sample in samples:
         while "NT_STATUS" not in (output := client(lab, f"put {sample} {prefix}-{written}")):
-            assert "putting file" in output
             written += sample.stat().st_size
         assert "NT_STATUS_DISK_FULL" in output
     return written
@@ -157,6 +157,7 @@ def test_clients_can_write_what_was_promised(office: Lab, layout: Layout, sample
 
 def test_full_volume_works_with_a_dead_disk(office: Lab, samples: list[Path]) -> None:
     """Both disks of a node die in turn, and then all those of the last node."""
+    ceph.run_commands(office.spec, *SHORT_OUT_INTERVAL)
     last = office.spec.nodes
     failures = [*((1, [osd]) for osd in osds_on(office, 1)), (last, osds_on(office, last))]
     for number, (n, osds) in enumerate(failures, 1):
@@ -173,17 +174,21 @@ def test_full_volume_works_with_a_dead_disk(office: Lab, samples: list[Path]) ->
         ceph.wait_until_clean(office.spec)
 
 
-def test_upgrade_brings_the_settings_to_an_existing_cluster(office: Lab) -> None:
-    ceph.run_commands(office.spec, f"config rm mon {REBUILD_OPTION}", "config rm osd/host:node1 osd_memory_target")
-    run_app(office, "cluster", "upgrade", "--yes")
-    assert float(office.exec(1, "ceph", "config", "get", "mon", REBUILD_OPTION).stdout) == 2
-    assert memory_targets(office, 1) == {1920 * MIB}
-    assert ask(office, "--what-to-buy", "1TB")["purchases"]
-
-
 def test_limit_decides_how_many_disks_ceph_gives_up(office: Lab) -> None:
     """This also shows that it is the limit, and not a long interval, that has kept the dead disks in."""
     ceph.run_commands(office.spec, "osd set nobackfill", f"config set mon {REBUILD_OPTION} 1")
-    office.exec(1, "systemctl", "stop", *(f"ceph-osd@{osd}" for osd in osds_on(office, 1)))
+    units = [f"ceph-osd@{osd}" for osd in osds_on(office, 1)]
+    office.exec(1, "systemctl", "stop", *units)
     assert wait_until(lambda: count_out(office), RECOVERY_SECONDS, pause=2)
     assert not wait_until(lambda: count_out(office) > 1, 5 * OUT_SECONDS, pause=2)
+    office.exec(1, "systemctl", "start", *units)
+    ceph.run_commands(office.spec, "osd unset nobackfill")
+    ceph.wait_until_clean(office.spec)
+
+
+def test_upgrade_brings_the_settings_to_an_existing_cluster(office: Lab) -> None:
+    ceph.run_commands(office.spec, "config rm osd/host:node1 osd_memory_target")
+    run_app(office, "cluster", "upgrade", "--yes")
+    assert float(office.exec(1, "ceph", "config", "get", "mon", REBUILD_OPTION).stdout) == 2
+    assert memory_targets(office, 1) == {1920 * MIB}
+    assert ask(office, "--what-to-buy")["purchases"]
