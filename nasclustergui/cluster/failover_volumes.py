@@ -9,6 +9,7 @@ from nasclustergui.core.impact import Evidence, Observed
 from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.probes import FailureKind
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.backup.health import UNSAVED_VOLUME_KEY_PREFIX
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.share.availability import judge_volume
 from nasclustergui.subsystems.share.failover.health import service_problems, space_problems
@@ -59,6 +60,18 @@ def with_volume_problems(problems: Sequence[Problem], state: ClusterState) -> li
     by_key = {problem.key: problem for problem in judged}
     kept = [by_key.pop(each.key, each) for each in problems if each.key in by_key or each.key not in replaced]
     return [*kept, *by_key.values()]
+
+
+def without_backups_of_empty_volumes(problems: Sequence[Problem], state: ClusterState) -> list[Problem]:
+    """An empty volume lacks no backup. Until the shares' first reading, the status waits rather than warns."""
+    shares = state.fresh_state_of(SHARE)
+    is_awaited = shares is None and SHARE.id not in state.read_errors and bool(state.profile.share.nodes)
+    empty = {name for name, volume in shares.failover_volumes.items() if volume.is_known_empty} if shares else set()
+    return [
+        problem
+        for problem in problems
+        if not (problem.key.startswith(UNSAVED_VOLUME_KEY_PREFIX) and (is_awaited or problem.subject in empty))
+    ]
 
 
 def _refuses_probes_for_space(state: ClusterState, space_key: str) -> bool:

@@ -95,6 +95,10 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
         from nasclustergui.cluster.failover_volumes import with_volume_problems
 
         problems = with_volume_problems(problems, state)
+    if state.profile.ceph.nodes:
+        from nasclustergui.cluster.failover_volumes import without_backups_of_empty_volumes
+
+        problems = without_backups_of_empty_volumes(problems, state)
     if shares and shares.home_folders:
         from nasclustergui.cluster.full_shares import without_home_quotas
 

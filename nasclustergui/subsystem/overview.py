@@ -20,6 +20,7 @@ class OverviewTile(NamedTuple):
     Attributes:
         object_path: The path that contains its objects, whose worst status it shows. By default the subsystem's ID.
         healthy_paths: If the value counts healthy objects, their paths. Those with a problem are then subtracted.
+        open_action_id: The action ID that a click on it runs, if any.
     """
 
     icon: str
@@ -31,6 +32,7 @@ class OverviewTile(NamedTuple):
     stale: bool = False
     object_path: str = ""
     healthy_paths: tuple[str, ...] = ()
+    open_action_id: str = ""
 
 
 class Capacity(NamedTuple):

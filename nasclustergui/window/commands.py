@@ -38,6 +38,7 @@ class WindowCommand:
         role: Moves the entry to the application menu on macOS.
         widget_handles_shortcut: Whether the shortcut is left to the widgets, and only shown in the menu.
         page_id: The page that the command shows, if that is what it does.
+        needs_gluster: Whether it is left out for a cluster without GlusterFS.
     """
 
     english_title: str
@@ -49,6 +50,7 @@ class WindowCommand:
     role: QAction.MenuRole = QAction.MenuRole.NoRole
     widget_handles_shortcut: bool = False
     page_id: str = ""
+    needs_gluster: bool = False
 
     @property
     def title(self) -> str:
@@ -58,6 +60,10 @@ class WindowCommand:
     def is_searchable(self) -> bool:
         """Whether the search offers it. Commands that act on the focused widget would act on the search field."""
         return not self.widget_handles_shortcut and SEARCH_SHORTCUT not in self.shortcuts
+
+    def applies_to(self, window: MainWindow) -> bool:
+        """Return whether the open cluster, if any, has what the command is about."""
+        return not self.needs_gluster or window.profile is None or window.profile.gluster
 
     def unavailable_reason(self, window: MainWindow) -> str:
         """Return a sentence on why the command cannot be used now, or ""."""
@@ -252,7 +258,13 @@ def _cluster_menu(window: MainWindow) -> CommandGroups:
             icon="key-round",
             keywords="stolen laptop rotate revoke ssh key ca",
         ),
-        live(N_("TLS for GlusterFS…"), action("cluster.gluster_tls"), icon="lock", keywords="encrypt ssl certificate"),
+        live(
+            N_("TLS for GlusterFS…"),
+            action("cluster.gluster_tls"),
+            icon="lock",
+            keywords="encrypt ssl certificate",
+            needs_gluster=True,
+        ),
         WindowCommand(
             N_("Simulate failure"),
             action("overview.simulate_failure"),

@@ -60,6 +60,8 @@ class MenuBar(QMenuBar):
             action.setToolTip(reason)
             if command.page_id:
                 action.setVisible(window.profile is None or window.is_page_listed(command.page_id))
+            else:
+                action.setVisible(command.applies_to(window))
 
     def _show_shortcuts(self) -> None:
         from nasclustergui.window.shortcuts_dialog import ShortcutsDialog

@@ -189,7 +189,8 @@ class SearchController(QObject):
         """Yield the pages that the cluster has, followed by the other commands of the menu bar."""
         workspace = self._current_workspace()
         for name, command in sorted(self._commands.items(), key=lambda pair: not pair[1].page_id):
-            if not command.page_id or command.page_id in self._window.pages:
+            has_page = not command.page_id or command.page_id in self._window.pages
+            if has_page and command.applies_to(self._window):
                 more_keywords = page_keywords(command.page_id, workspace.controller.state) if workspace else ""
                 yield SearchItem(
                     title=command.title,

@@ -15,11 +15,13 @@ from nascluster_node.commands import run_command
 from nascluster_node.failover_limits import query_file_system, read_size_limit
 from nascluster_node.failover_snapshots import list_snapshots, list_subvolumes
 from nascluster_node.files import read_json
+from nascluster_node.names import is_internal_name
 
 PROGRAM = Path("/usr/local/lib/nascluster-subvolumes")
 RESULTS = Path("/run/nascluster-subvolumes")
 FS_IOC_GETFLAGS = 0x80086601
 FS_NOCOW_FL = 0x00800000
+MAX_EMPTY_ENTRIES = 1000
 
 
 def program_version() -> int:
@@ -37,6 +39,25 @@ def copies_on_write(path: Path) -> bool:
     return not int.from_bytes(query_file_system(path, FS_IOC_GETFLAGS, bytes(8))[:4], sys.byteorder) & FS_NOCOW_FL
 
 
+def is_empty(root: Path) -> bool:
+    """Return whether the volume has at most some empty folders. The search ends at the first file."""
+    pending = [str(root)]
+    remaining = MAX_EMPTY_ENTRIES
+    with suppress(OSError):
+        while pending:
+            folder = pending.pop()
+            with os.scandir(folder) as entries:
+                for entry in entries:
+                    if folder == str(root) and is_internal_name(entry.name):
+                        continue
+                    remaining -= 1
+                    if remaining < 0 or not entry.is_dir(follow_symlinks=False):
+                        return False
+                    pending.append(entry.path)
+        return True
+    return False
+
+
 def read_volume(volume: str) -> dict[str, object]:
     subvolumes = {
         name: {
@@ -46,7 +67,11 @@ def read_volume(volume: str) -> dict[str, object]:
         }
         for name in ("", *list_subvolumes(volume))
     }
-    return {"subvolumes": subvolumes, "last_run": read_json(RESULTS / f"{volume}.json") or {}}
+    return {
+        "subvolumes": subvolumes,
+        "last_run": read_json(RESULTS / f"{volume}.json") or {},
+        "is_empty": is_empty(failover.mount_point(volume)),
+    }
 
 
 volumes = {volume: read_volume(volume) for volume in failover.volume_names() if failover.is_held(volume)}

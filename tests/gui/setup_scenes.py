@@ -50,6 +50,11 @@ def setup_wizards(window: QWidget | None, jobs: JobRunner) -> Iterator[SetupWiza
         wizard.show_step(wizard.steps[index])
         yield wizard
     wizard = SetupWizard(jobs, SecretStore(), window)
+    wizard.description = DESCRIPTION  # Without disks, it cannot have a failover volume.
+    wizard.inspection = inspection_of(report)
+    wizard.show_step(wizard.storage_step)
+    yield wizard
+    wizard = SetupWizard(jobs, SecretStore(), window)
     wizard.description = replace(
         DESCRIPTION, machines=machines, failover_volume=FailoverVolumeDescription("web", "192.0.2.210")
     )

@@ -13,7 +13,7 @@ from nasclustergui.cluster.probes.rows import client_status, display_state
 from nasclustergui.cluster.probes.texts import response_time_text, status_label
 from nasclustergui.core.i18n import _
 from nasclustergui.core.object_status import NO_FAULTS, ObjectStatuses
-from nasclustergui.core.probes import EndpointStatus, ProbesState
+from nasclustergui.core.probes import EndpointStatus
 from nasclustergui.core.unchanged import reuse_last_result
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import STATE_ICON_AND_COLOR, STATE_SORT_RANK, DisplayState
@@ -90,8 +90,8 @@ class EndpointsCard(Panel):
         self._sorted_lines = reuse_last_result(_sorted_lines)
         self.hide()
 
-    def show_probes(self, probes: ProbesState, statuses: ObjectStatuses = NO_FAULTS) -> None:
-        lines = self._sorted_lines([(status, display_state(status)) for status in probes.endpoints], statuses)
+    def show_endpoints(self, endpoints: Sequence[EndpointStatus], statuses: ObjectStatuses = NO_FAULTS) -> None:
+        lines = self._sorted_lines([(status, display_state(status)) for status in endpoints], statuses)
         self.list.show_lines(lines)
         self.setVisible(bool(lines))
 

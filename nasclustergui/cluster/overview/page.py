@@ -18,6 +18,7 @@ from nasclustergui.cluster.overview.capacity import CapacityCard
 from nasclustergui.cluster.overview.endpoints import EndpointsCard
 from nasclustergui.cluster.overview.first_step import FirstStepBanner, suggest_first_step
 from nasclustergui.cluster.overview.forecasts import history_loader
+from nasclustergui.cluster.overview.office import client_endpoints
 from nasclustergui.cluster.overview.simulation import FailureSimulationCard, FaultToleranceLine
 from nasclustergui.cluster.overview.throughput import ThroughputCard
 from nasclustergui.cluster.overview.totals import TotalsRow
@@ -127,6 +128,7 @@ class OverviewPage(Page):
     def _connect(self) -> None:
         view = self.topology_view
         for requested in (
+            self.totals.opened,
             self.verdict.action_requested,
             self.first_step_banner.action_requested,
             self.checklist.action_requested,
@@ -234,7 +236,7 @@ class OverviewPage(Page):
     def _show_state(self) -> None:
         if self._state is not None and self.isVisible():
             self._show_topology()
-            self.endpoints.show_probes(self._state.probes, self._statuses)
+            self.endpoints.show_endpoints(client_endpoints(self._state), self._statuses)
             self.capacity.set_state(self._state)
             self.refresh_charts()
 

@@ -2,11 +2,12 @@
 
 from collections.abc import Iterator, Sequence
 
-from PySide6.QtCore import QSize
-from PySide6.QtGui import QResizeEvent
+from PySide6.QtCore import QSize, Qt, Signal
+from PySide6.QtGui import QMouseEvent, QResizeEvent
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.node_status import is_node_down
+from nasclustergui.cluster.overview.office import is_failover_office, last_backup_tile
 from nasclustergui.cluster.overview.total_storage import storage_tile
 from nasclustergui.core.i18n import _
 from nasclustergui.core.object_status import NO_FAULTS, ObjectStatuses
@@ -14,6 +15,8 @@ from nasclustergui.core.units import format_count, short_time
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import OverviewTile
+from nasclustergui.subsystems.backup.subsystem import BACKUP
+from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Icon, Label, col, row
 
@@ -51,12 +54,22 @@ def _tiles_with_versions(state: ClusterState, statuses: ObjectStatuses) -> Itera
     yield _with_status(nodes_tile(state), "node", statuses), ""
     if (storage := storage_tile(state)) is not None:
         yield storage, ""
+    is_office = is_failover_office(state)
     for subsystem in configured_subsystems(state.profile):
         if subsystem.has_state:
             subsystem_state = state.state_of(subsystem)
             version = "" if subsystem_state is None else subsystem.version(subsystem_state)
-            for tile in subsystem.overview_tiles(subsystem_state, state.read_errors.get(subsystem.id)):
-                yield _with_status(tile, tile.object_path or subsystem.id, statuses), version
+            tiles = subsystem.overview_tiles(subsystem_state, state.read_errors.get(subsystem.id))
+            if is_office and subsystem is BACKUP:
+                tiles += (last_backup_tile(state),)
+            for own_tile in tiles:
+                tile = _with_status(own_tile, own_tile.object_path or subsystem.id, statuses)
+                if _needs_attention(tile) or not (is_office and subsystem is ETCD):
+                    yield tile, version
+
+
+def _needs_attention(tile: OverviewTile) -> bool:
+    return tile.display_state not in ("", "ok")
 
 
 def overview_tiles(state: ClusterState, statuses: ObjectStatuses = NO_FAULTS) -> tuple[OverviewTile, ...]:
@@ -67,8 +80,13 @@ def overview_tiles(state: ClusterState, statuses: ObjectStatuses = NO_FAULTS) ->
 class TileWidget(QWidget):
     """One total: its title above its value. The icon shows the state if that needs attention."""
 
+    opened = Signal(str)
+
     def __init__(self, tile: OverviewTile) -> None:
         super().__init__()
+        self._open_action_id = tile.open_action_id
+        if tile.open_action_id:
+            self.setCursor(Qt.CursorShape.PointingHandCursor)
         self.needs_attention = False
         self._icon = Icon(tile.icon, "text_muted", 18)
         self._value = Label("", "medium")
@@ -77,7 +95,7 @@ class TileWidget(QWidget):
         self.setLayout(self._layout)
 
     def show_tile(self, tile: OverviewTile, version: str) -> None:
-        self.needs_attention = tile.display_state not in ("", "ok")
+        self.needs_attention = _needs_attention(tile)
         value = f"{tile.value} {tile.unit}".strip()
         self._value.set_text(value)
         self._layout.activate()  # Until then, the size hint is that of the previous value.
@@ -90,9 +108,19 @@ class TileWidget(QWidget):
             self.setAccessibleName(name)
             self.setToolTip("\n".join(lines))
 
+    def mouseReleaseEvent(self, event: QMouseEvent) -> None:
+        is_click = event.button() is Qt.MouseButton.LeftButton and self.rect().contains(event.position().toPoint())
+        if is_click and self._open_action_id:
+            self.opened.emit(self._open_action_id)
+
 
 class TotalsRow(QWidget):
-    """The tiles of the nodes and of all subsystems. Those that do not fit are hidden, the healthy ones first."""
+    """The tiles of the nodes and of all subsystems. Those that do not fit are hidden, the healthy ones first.
+
+    `opened` carries the action ID of a tile that was clicked.
+    """
+
+    opened = Signal(str)
 
     def __init__(self) -> None:
         super().__init__()
@@ -111,6 +139,8 @@ class TotalsRow(QWidget):
         for position, (tile, version) in enumerate(shown):
             if tile.title not in self.tiles:
                 self.tiles[tile.title] = TileWidget(tile)
+                self.tiles[tile.title].opened.connect(self.opened)
+            if self._row.indexOf(self.tiles[tile.title]) != position:
                 self._row.insertWidget(position, self.tiles[tile.title])
             self.tiles[tile.title].show_tile(tile, version)
             self._current.append(self.tiles[tile.title])

@@ -84,7 +84,10 @@ def failover_findings(description: ClusterDescription, inspection: SetupInspecti
     for node, result in _machine_findings(candidate, inspection):
         nodes_by_result.setdefault(result, []).append(node)
     of_machines = (
-        replace(result, text=f"{summarize_names(nodes)}: {result.text}") for result, nodes in nodes_by_result.items()
+        result
+        if result.text.startswith(f"{nodes[0]} ")
+        else replace(result, text=f"{summarize_names(nodes)}: {result.text}")
+        for result, nodes in nodes_by_result.items()
     )
     findings = (*_cluster_findings(candidate, inspection), *of_machines)
     return sorted(findings, key=lambda finding: -finding.severity)

@@ -24,6 +24,7 @@ from nasclustergui.subsystems.backup.validation import brick_disk_warnings, no_r
 SHOW_JOB_ACTION = "backup.show"
 INSTALL_ACTION = "backup.install"
 CREATE_ACTION = "backup.create"
+UNSAVED_VOLUME_KEY_PREFIX = "backup/volume:"
 DAMAGE_CAUSES = ("repository-damaged", "restore-mismatch", "damage-found")
 
 
@@ -48,7 +49,7 @@ def _unsaved_volume_problems(state: BackupState) -> Iterator[Problem]:
             action = Action(SHOW_JOB_ACTION, statuses[0].name, _("Show job"))
             advice = _("Run backup job {name}.").format(name=statuses[0].name)
         yield Problem(
-            key=f"backup/volume:{volume}",
+            key=f"{UNSAVED_VOLUME_KEY_PREFIX}{volume}",
             severity=Severity.WARN,
             title=title.format(volume=volume),
             text=_("Damage to its file system would reach all three copies, and its snapshots too."),

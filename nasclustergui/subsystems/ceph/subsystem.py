@@ -64,7 +64,11 @@ class CephSubsystem(Subsystem["CephState", "CephManager"]):
         return InvalidInput(_("The cluster profile lists no Ceph admin nodes."), hint=hint)
 
     def health_summary(self, state: CephState) -> str:
+        from nasclustergui.subsystems.ceph.failover_volumes import stores_only_failover_volumes
+
         running = len(state.running_osd_ids)
+        if stores_only_failover_volumes(state):
+            return ngettext("{n} disk online", "{n} disks online", running).format(n=running)
         return ngettext("{n} OSD up", "{n} OSDs up", running).format(n=running)
 
     def version(self, state: CephState) -> str:

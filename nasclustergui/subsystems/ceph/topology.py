@@ -1,9 +1,13 @@
-"""Ceph on the Overview page: its rows in the topology, the pools' capacity and its total."""
+"""Ceph on the Overview page: its rows in the topology, the pools' capacity and its total.
+
+A Ceph that stores only failover volumes is shown as disks, and the volumes stand for its space.
+"""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
 from nasclustergui.core.units import DASH, format_count
@@ -11,18 +15,44 @@ from nasclustergui.machines.model import NodesState
 from nasclustergui.subsystem import Capacity, OverviewTile
 from nasclustergui.subsystems.ceph import badges, health
 from nasclustergui.subsystems.ceph.availability import osd_ids_on, pool_availability
+from nasclustergui.subsystems.ceph.failover_volumes import stores_only_failover_volumes
 from nasclustergui.subsystems.ceph.impact import osds_on_failed_disks
 from nasclustergui.subsystems.ceph.model import CephState, Monitor, Osd, Pool
 from nasclustergui.subsystems.ceph.pools.groups import PoolGroup, PoolOrGroup, grouped_pools, pool_status_path, pools_of
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
 
+_STORAGE_PAGE = "page:storage"
+
 
 def topology_rows(state: CephState, scenario: FailureScenario) -> Iterator[TopologyRow]:
     lost = osd_ids_on(state, scenario.offline_nodes) | osds_on_failed_disks(state, scenario)
-    members = {osd.id: _osd_member(osd) for osd in state.osds}
-    yield from (_pool_row(state, pool, members, lost) for pool in grouped_pools(state))
+    if stores_only_failover_volumes(state):
+        yield _disks_row(state, lost)
+    else:
+        members = {osd.id: _osd_member(osd) for osd in state.osds}
+        yield from (_pool_row(state, pool, members, lost) for pool in grouped_pools(state))
     yield _monitor_row(state, scenario)
+
+
+def _disks_row(state: CephState, lost: frozenset[int]) -> TopologyRow:
+    """Show every disk, also a dead one on which Ceph no longer counts."""
+    pool = next(pool for pool in state.pools if not pool.is_internal)
+    return replace(
+        _pool_row(state, pool, members={}, lost=lost),
+        name=_("Disks"),
+        members=tuple(map(_disk_member, state.osds)),
+        type_label=ngettext("{n} copy", "{n} copies", pool.size).format(n=pool.size),
+        icon="hard-drive",
+        open_action_id=_STORAGE_PAGE,
+    )
+
+
+def _disk_member(osd: Osd) -> TopologyMember:
+    member = _osd_member(osd)._replace(detail=", ".join(osd.devices))
+    if not osd.is_up:
+        return member._replace(state=DisplayState.CRITICAL, label=_("Offline"))
+    return member._replace(label=_("Removing")) if member.state == DisplayState.DRAINING else member
 
 
 def _pool_row(
@@ -97,6 +127,8 @@ def _monitor_member(monitor: Monitor) -> TopologyMember:
 
 
 def capacities(state: CephState) -> Iterator[Capacity]:
+    if stores_only_failover_volumes(state):
+        return
     for item in grouped_pools(state):
         yield Capacity(item.name, item.stored, item.capacity, _open_action_id(item), usage_chart_id="ceph.used")
 
@@ -113,7 +145,7 @@ def total_capacity(state: CephState | None, _nodes: NodesState) -> Capacity:
 def overview_tiles(state: CephState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
     tile = OverviewTile("disc", "OSDs", DASH, stale=error is not None)
     if state is None:
-        return (tile._replace(tooltip_detail=_("no data yet"), display_state=DisplayState.UNKNOWN),)
+        return (tile._replace(title="Ceph", tooltip_detail=_("no data yet"), display_state=DisplayState.UNKNOWN),)
     worst = next((problem for problem in health.problems(state) if not problem.silence_reason), None)
     tile = tile._replace(
         value=format_count(len(state.running_osd_ids)),
@@ -121,4 +153,12 @@ def overview_tiles(state: CephState | None, error: NasError | None) -> tuple[Ove
         tooltip_detail=worst.title if worst else state.health.value,
         display_state=worst.severity.name.lower() if worst else DisplayState.OK,
     )
+    if stores_only_failover_volumes(state):
+        tile = tile._replace(
+            icon="hard-drive",
+            title=_("Disks"),
+            unit=_("of {total} online").format(total=format_count(len(state.osds))),
+            tooltip_detail=worst.title if worst else _("all online"),
+            open_action_id=_STORAGE_PAGE,
+        )
     return (tile._replace(display_state=DisplayState.STALE) if error else tile,)

@@ -85,7 +85,7 @@ class StorageStep(WizardStep):
         if findings and not self._obstacles:
             first, *others = findings
             self.warning.set_message(
-                DisplayState.WARNING, first.text, "\n".join((first.remedy, *map(_finding_text, others)))
+                DisplayState.WARNING, first.text, join_sentences(first.remedy, _findings_text(others))
             )
 
     def apply_to(self, description: ClusterDescription) -> ClusterDescription:
@@ -101,7 +101,7 @@ class StorageStep(WizardStep):
         return [InvalidInput(f"{obstacle.text}.", hint=obstacle.remedy) for obstacle in obstacles]
 
     def _show_reason(self, description: ClusterDescription) -> None:
-        obstacles = "\n".join(map(_finding_text, self._obstacles))
+        obstacles = _findings_text(self._obstacles)
         if obstacles and description.uses_gluster:
             title = _("GlusterFS is chosen, because these machines cannot have a failover volume")
             self.reason.set_message(DisplayState.INFO, title, obstacles)
@@ -126,8 +126,13 @@ class StorageStep(WizardStep):
         self.failover.show_space(_space_text(capacity, total))
 
 
-def _finding_text(finding: CheckResult) -> str:
-    return join_sentences(finding.text, finding.remedy)
+def _findings_text(findings: Sequence[CheckResult]) -> str:
+    """Return a line for each remedy, with the findings that it cures."""
+    remedies = dict.fromkeys(finding.remedy for finding in findings)
+    return "\n".join(
+        join_sentences(*(finding.text for finding in findings if finding.remedy == remedy), remedy)
+        for remedy in remedies
+    )
 
 
 def _space_text(usable: int, total: int) -> str:

@@ -84,10 +84,10 @@ def test_card_and_page_show_a_hung_volume_although_its_probes_pass(space: Worksp
 def test_an_unchanged_result_becomes_stale(space: Workspace, monkeypatch: pytest.MonkeyPatch) -> None:
     probes = probed_cluster(share("team", result(smb_probe(1), at=wall_time()))).probes
     card = space.overview.endpoints
-    card.show_probes(probes)
+    card.show_endpoints(probes.endpoints)
     assert [line.state for line in card.list.lines] == [DisplayState.OK]
     monkeypatch.setattr("nasclustergui.cluster.probes.rows.wall_time", lambda: wall_time() + 600)
-    card.show_probes(probes)
+    card.show_endpoints(probes.endpoints)
     assert [line.state for line in card.list.lines] == [DisplayState.STALE]
 
 

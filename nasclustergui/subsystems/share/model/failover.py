@@ -147,6 +147,7 @@ class SubvolumeReport:
         limit_error: Why it cannot bring the limits back into force.
         error: Why it cannot be read. The other fields then say nothing.
         is_recounting: Whether a lapse of the limits would be recent, as after the deletion of snapshots.
+        is_empty: Whether the volume is known to hold no file of its users.
     """
 
     program_version: int = 0
@@ -154,6 +155,7 @@ class SubvolumeReport:
     limit_error: str = ""
     error: str = ""
     is_recounting: bool = False
+    is_empty: bool = False
 
 
 @dataclass(frozen=True)
@@ -255,6 +257,10 @@ class FailoverVolume:
     @property
     def subvolume_report(self) -> SubvolumeReport | None:
         return self.agents[self.holder].subvolume_report if self.holder else None
+
+    @property
+    def is_known_empty(self) -> bool:
+        return self.subvolume_report is not None and self.subvolume_report.is_empty
 
     @property
     def subvolumes(self) -> dict[str, Subvolume] | None:

@@ -108,7 +108,11 @@ def parse_report(data: Mapping[str, Any], volume: str) -> SubvolumeReport:
     lapsed_at = last_run.get("lapsed_at", data["time"])  # Without one, the timer's next run notices a lapse.
     is_recounting = data["version"] >= _FIRST_VERSION_NOTING_LAPSES and data["time"] - lapsed_at < _GRACE_SECONDS
     return SubvolumeReport(
-        data["version"], tuple(subvolumes), last_run.get("limit_error", ""), is_recounting=is_recounting
+        data["version"],
+        tuple(subvolumes),
+        last_run.get("limit_error", ""),
+        is_recounting=is_recounting,
+        is_empty=held["is_empty"],
     )
 
 

@@ -64,6 +64,7 @@ def test_disks_that_were_prepared_for_bricks_are_an_obstacle() -> None:
     ("changes", "text"),
     [
         ({"inspection": replace(survey(2).inspection, os_name="Debian 12", os_version="12")}, "not Debian 12"),
+        ({"memory_bytes": 4 << 30}, "node2 has 4.0 GiB of memory, but needs"),
         ({"missing_drivers": ("btrfs",)}, "lacks the module btrfs"),
         ({"has_ceph_configuration": True}, "data of a Ceph cluster"),
         ({"is_member": True, "is_set_up": True}, "was set up with GlusterFS"),

@@ -124,14 +124,15 @@ def test_usage_is_that_of_the_subvolume_and_unknown_while_it_is_counted() -> Non
 def test_snapshot_is_overdue_by_the_nodes_clock(age: int, periods: tuple[str, ...]) -> None:
     times = {"auto-hourly_x": 10**9 - age, "manual_x": 10**9}
     subvolumes = {"projects": {"snapshots": times, "quota": None, "copies_on_write": True}}
-    data = {"version": 1, "time": 10**9, "volumes": {"fast": {"subvolumes": subvolumes, "last_run": {}}}}
+    held = {"subvolumes": subvolumes, "last_run": {}, "is_empty": False}
+    data = {"version": 1, "time": 10**9, "volumes": {"fast": held}}
     assert parse_report(data, "fast").subvolumes[0].current_periods == periods
 
 
 @pytest.mark.parametrize(("lapsed_for", "severity"), [(30, Severity.BUSY), (900, Severity.WARN)])
 def test_limit_that_lapses_after_pruning_is_a_warning_only_if_that_lasts(lapsed_for: int, severity: Severity) -> None:
     subvolumes = {"projects": {"snapshots": {}, "quota": (LIMIT, 0, False), "copies_on_write": True}}
-    held = {"subvolumes": subvolumes, "last_run": {"lapsed_at": 10**9 - lapsed_for}}
+    held = {"subvolumes": subvolumes, "last_run": {"lapsed_at": 10**9 - lapsed_for}, "is_empty": False}
     report = parse_report({"version": 4, "time": 10**9, "volumes": {"fast": held}}, "fast")
     assert [it.severity for it in problems(with_reports(report)) if it.key.endswith("/unenforced")] == [severity]
 
