@@ -99,6 +99,9 @@ SAVED_BY_TESTS = {
     "remove-bricks": SavedByTest(
         "subsystems/gluster/bricks/test_dialogs.py", "test_screenshots[light]", "bricks-remove-light"
     ),
+    "overview-office": SavedByTest(
+        "cluster/overview/test_office.py", "test_it_speaks_of_shares_disks_and_the_last_backup", "overview-office"
+    ),
     "roles-promote": SavedByTest(
         "subsystems/etcd/node_roles/test_dialogs.py", "test_screenshots[light]", "roles-promote-light"
     ),
@@ -107,6 +110,9 @@ SAVED_BY_TESTS = {
     ),
     "setup-disks": SavedByTest(
         "window/test_setup_wizard.py", "test_used_disk_can_be_selected_after_a_confirmed_wipe", "setup-used-disk"
+    ),
+    "setup-storage": SavedByTest(
+        "window/test_setup_wizard.py", "test_office_gets_a_failover_volume_and_needs_only_an_address", "setup-storage"
     ),
     "share-move": SavedByTest("subsystems/share/test_move_dialog.py", "test_plan_follows_the_fields", "share-move"),
     "share-snapshots": SavedByTest(
