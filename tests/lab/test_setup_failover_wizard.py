@@ -78,7 +78,7 @@ def wait_for_warnings(window: FullWindow, *titles: str) -> None:
 def test_wizard_leads_to_a_share(cluster: Lab, tmp_path: Path, output: Path) -> None:
     with on_hub(cluster.name), closing(FullWindow()) as window:
         create_cluster(window, output, tmp_path)
-        wait_for_warnings(window)
+        wait_for_warnings(window, "No user has been added yet")
         overview = window.opener.workspace.overview
         window.shot(output, "setup-failover-overview")
         assert [line.name for line in overview.endpoints.list.lines] == [DEFAULT_SHARE]

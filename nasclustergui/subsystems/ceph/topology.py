@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
 from nasclustergui.core.units import DASH, format_count
@@ -154,11 +154,21 @@ def overview_tiles(state: CephState | None, error: NasError | None) -> tuple[Ove
         display_state=worst.severity.name.lower() if worst else DisplayState.OK,
     )
     if stores_only_failover_volumes(state):
-        tile = tile._replace(
-            icon="hard-drive",
-            title=_("Disks"),
-            unit=_("of {total} online").format(total=format_count(len(state.osds))),
-            tooltip_detail=worst.title if worst else _("all online"),
-            open_action_id=_STORAGE_PAGE,
-        )
+        tile = _as_disks_tile(tile, state)
     return (tile._replace(display_state=DisplayState.STALE) if error else tile,)
+
+
+def _as_disks_tile(tile: OverviewTile, state: CephState) -> OverviewTile:
+    """A dead disk keeps it from looking healthy, also after Ceph has rebuilt its copies elsewhere."""
+    tile = tile._replace(
+        icon="hard-drive",
+        title=_("Disks"),
+        unit=_("of {total} online").format(total=format_count(len(state.osds))),
+        tooltip_detail=_("all online"),
+        open_action_id=_STORAGE_PAGE,
+    )
+    if nodes := [osd.node or osd.host for osd in state.osds if not osd.is_up]:
+        tile = tile._replace(tooltip_detail=_("offline in {nodes}").format(nodes=summarize_names(nodes)))
+        if tile.display_state != DisplayState.CRITICAL:
+            tile = tile._replace(display_state=DisplayState.WARNING)
+    return tile

@@ -53,10 +53,7 @@ class DoneStep(WizardStep):
         next_step = col(Label(_("Next: open the cluster"), "heading"), self._next_note)
         self._mount_note = Label("", "body", "text_secondary", wrap=True)
         self._mount = as_widget(col(Label(_("Use the volume"), "heading"), self._mount_note, self.mount_line))
-        text = _(
-            "Save the cluster description. "
-            "To add a machine, load that file here again or pass it to “nasclustergui setup”."
-        )
+        text = _("The Storage page adds disks, and “Add node…” in the Cluster menu adds a machine.")
         growth = col(Label(_("Grow the cluster"), "heading"), Label(text, "body", "text_secondary", wrap=True))
         self.build_layout(
             "", self.banner, self.backup_banner, next_step, self._smb, self._mount, growth, FLEXIBLE_SPACE

@@ -93,6 +93,9 @@ def test_dead_disk_stays_in_the_topology_after_ceph_has_given_it_up(space: Works
     row = next(row for row in build_topology(state).rows if row.name == "Disks")
     assert [(member.node, member.label) for member in row.members if member.state != "ok"] == [("node3", "Offline")]
     assert row.open_action_id == "page:storage"
+    tile = next(tile for tile in overview_tiles(state) if tile.title == "Disks")
+    assert (tile.value, tile.tooltip_detail) == ("2", "offline in node3")
+    assert tile.display_state in ("warn", "critical")
 
 
 def test_ceph_with_another_pool_keeps_its_pools_and_osds() -> None:
