@@ -131,7 +131,7 @@ def test_stale_referral_is_removed_or_else_reported(office: Lab) -> None:
     office.sh(n, f"systemctl stop {unit} && {write}")
     try:
         assert "NT_STATUS_BAD_NETWORK_NAME" in by_name(office, ADDRESS, "sales", "ls")
-        assert f"node{n} refuses the shares of failover volume {VOLUME}" in run_app(office, "share", "list")
+        assert f"node{n} refuses shares that it should serve: sales" in run_app(office, "share", "list")
     finally:
         office.exec(n, "systemctl", "start", unit)
     assert_all_open(office, ["sales"], EVERY_ADDRESS)

@@ -154,7 +154,7 @@ TROUBLES = {
     "Failover volume fast is nearly full": with_holder(space=replace(SPACE, available=10 * GIB)),
     "Failover volume fast has little room for further files": with_holder(space=replace(SPACE, metadata_available=0)),
     "Ceph has too little room for the failover volumes": with_holder(pool=PoolSpace(20 * GIB, 50 * GIB)),
-    "node2 refuses the shares of failover volume fast": with_holder(referred_shares=("projects",)),
+    "node2 refuses shares that it should serve: projects": with_holder(referred_shares=("projects",)),
     "Shares on failover volumes open only at their volume's address": with_holder(ignores_referrals=True),
     "node2 holds more failover volumes than it needs to": with_second_volume("node2"),
     "A crash can lose closed files on failover volumes": with_holder(flushes_changes=False),

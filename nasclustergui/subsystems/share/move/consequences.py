@@ -1,6 +1,7 @@
 """What a move means for the share's clients and for its older data."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
@@ -42,7 +43,9 @@ def switch_consequences(
     if move.export:
         title = _("The clients of export {name} must mount it again").format(name=move.export.name)
         text = _("It is missing during the last pass, and then has the new address and the port {port}.")
-        port = with_volume_port(state, require_config(state), moved_export(move, move.export)).port
+        config = require_config(state)
+        others = tuple(export for export in config.exports if export.name != move.export.name)  # It frees its port.
+        port = with_volume_port(state, replace(config, exports=others), moved_export(move, move.export)).port
         yield Consequence(Severity.WARN, title, text.format(port=port))
     title = _("Older snapshots stay on volume {volume}").format(volume=move.source.volume)
     comes_from_gluster = move.source.volume not in state.failover_volumes

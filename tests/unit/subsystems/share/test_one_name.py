@@ -6,12 +6,16 @@ import pytest
 
 from nasclustergui.core.recipe import with_steps_of_chained_plans
 from nasclustergui.subsystems.share.failover.desired import failover_needs
+from nasclustergui.subsystems.share.failover.referrals import referral_problems
 from nasclustergui.subsystems.share.holders.placement import placement_problems
+from nasclustergui.subsystems.share.model.failover import AgentPhase
 from nasclustergui.subsystems.share.model.move import ShareLocation, ShareMove
+from nasclustergui.subsystems.share.model.nfs import VOLUME_PORTS
 from nasclustergui.subsystems.share.model.state import ShareState
 from nasclustergui.subsystems.share.move.holders import departure_steps
 from nasclustergui.subsystems.share.move.plans import plan_move_share
 from nasclustergui.subsystems.share.move.validation import target_volumes
+from nasclustergui.subsystems.share.nfs.config import parse_config
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec
 from nasclustergui.subsystems.share.setup.plans import smb_setup_steps
 from nasclustergui.subsystems.share.smb.connect import connection_lines
@@ -30,7 +34,7 @@ from tests.support.failover_states import (
     with_agents,
     with_second_volume,
 )
-from tests.support.share_moves import FACTS
+from tests.support.share_moves import EXPORT, FACTS, with_exports
 
 GENERAL = ("10.20.0.201", "10.20.0.202")
 WITHOUT_REFERRALS = named(with_agents(node3=replace(STANDBY, ignores_referrals=True)))
@@ -78,6 +82,22 @@ def test_upgrade_restarts_only_a_samba_without_referrals() -> None:
     (need,) = failover_needs(WITHOUT_REFERRALS)
     assert need.node == "node3"
     assert [note.title for note in need.consequences] == ["Samba restarts on each node in turn"]
+
+
+@pytest.mark.parametrize(("phase", "refused"), [(AgentPhase.SILENT, ["sales"]), (AgentPhase.STANDBY, [])])
+def test_referral_that_outlasts_a_move_is_reported_if_nobody_removes_it(phase: AgentPhase, refused: list[str]) -> None:
+    state = with_agents(node1=replace(STANDBY, phase=phase, referred_shares=("projects", "sales")))
+    assert [problem.title.rpartition(": ")[2] for problem in referral_problems(state)] == refused
+
+
+def test_export_follows_with_the_port_that_the_plan_names() -> None:
+    export = replace(EXPORT, volume="fast", directory="projects", volume_port=VOLUME_PORTS[0])
+    state = with_exports(with_second_volume("node3"), export)
+    plan = with_steps_of_chained_plans(plan_move_share(state, FACTS, "projects", "second", "lab"))
+    last_change = [step for step in plan.steps if step.title == "Update the exports"][-1]
+    (moved,) = parse_config("node3", last_change.file_change.new.decode()).exports
+    assert moved.volume == "second"
+    assert f"the port {moved.port}." in str(plan.consequences)
 
 
 def test_new_member_announces_only_if_the_others_do() -> None:
