@@ -14,7 +14,7 @@ PACKAGE_GROUPS = (
     " prometheus-node-exporter psmisc python3 rsyslog rsyslog-relp socat thin-provisioning-tools xfsprogs",
     "systemd-timesyncd ufw",
     "ctdb ethtool fio nfs-ganesha nfs-ganesha-gluster nfs-ganesha-vfs samba samba-vfs-glusterfs samba-vfs-modules",
-    "python3-samba rclone rsync",
+    "avahi-daemon python3-samba rclone rsync wsdd2",
 )
 CEPH_GROUP = "btrfs-progs ceph-common ceph-mgr ceph-mon ceph-osd ceph-volume python3-rados python3-rbd tcc"
 
