@@ -1,15 +1,16 @@
 """Move the rules that accept a node's old address to its new one, or delete them."""
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.ip_addresses import replace_addresses
 from nasclustergui.core.plan import Step
+from nasclustergui.core.ports import PortRule
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.firewall.closing import delete_rules_step
 from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind
-from nasclustergui.machines.firewall.steps import add_and_verify_commands
+from nasclustergui.machines.firewall.steps import add_and_verify_commands, rules_to_add
 
 _SOURCE = re.compile(r'(?:saddr |from |source address=")([^\s"]+)')
 
@@ -28,9 +29,15 @@ def move_rules_steps(node: str, facts: FirewallFacts, replacements: Mapping[str,
         yield delete_rules_step(node, title, facts.kind, list(moved))
 
 
-def revoke_sources_steps(node: str, facts: FirewallFacts, addresses: Collection[str]) -> Iterator[Step]:
-    """Yield the step that deletes the rules that accept traffic from exactly one of these addresses."""
-    rules = {rule for rule in _accepting_rules(facts) if (source := _SOURCE.search(rule)) and source[1] in addresses}
+def revoke_sources_steps(
+    node: str, facts: FirewallFacts, addresses: Collection[str], planned: Iterable[PortRule] = ()
+) -> Iterator[Step]:
+    """Yield the step that deletes the rules that accept traffic from exactly one of these addresses.
+
+    That includes those of the `planned` rules, which earlier steps of the plan add.
+    """
+    accepting = (*_accepting_rules(facts), *rules_to_add(facts, planned))
+    rules = {rule for rule in accepting if (source := _SOURCE.search(rule)) and source[1] in addresses}
     if rules:
         title = _("Delete the rules for the old addresses in {firewall}").format(firewall=facts.kind)
         yield delete_rules_step(node, title, facts.kind, sorted(rules))

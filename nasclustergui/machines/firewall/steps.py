@@ -28,13 +28,10 @@ def firewall_steps(node: str, facts: FirewallFacts, rules: Iterable[PortRule]) -
 
     There are none if the rules exist, no firewall is active, or it cannot be interpreted (see `firewall_warnings`).
     """
-    if facts.unsupported_reason or facts.kind not in _BACKENDS:
-        return ()
-    missing_rules, commands = _BACKENDS[facts.kind]
-    missing = {rule: opening for opening in _openings(rules) for rule in missing_rules(facts, opening)}
+    missing = rules_to_add(facts, rules)
     if not missing:
         return ()
-    add, verify = commands(facts, list(missing))
+    add, verify = add_and_verify_commands(facts, list(missing))
     names = {"ports": _port_list(missing.values()), "firewall": facts.kind}
     step = Step(
         title=_("Open {ports} in {firewall}").format(**names),
@@ -45,6 +42,14 @@ def firewall_steps(node: str, facts: FirewallFacts, rules: Iterable[PortRule]) -
     )
     description = _("{firewall} has permanent rules for {ports}").format(**names)
     return (step.with_postconditions(command_succeeds(description, verify, timeout=120)),)
+
+
+def rules_to_add(facts: FirewallFacts, rules: Iterable[PortRule]) -> dict[str, AllowedTraffic]:
+    """Return what `firewall_steps` adds, in the firewall's own notation, each with the traffic that it allows."""
+    if facts.unsupported_reason or facts.kind not in _BACKENDS:
+        return {}
+    missing_rules, _commands = _BACKENDS[facts.kind]
+    return {rule: opening for opening in _openings(rules) for rule in missing_rules(facts, opening)}
 
 
 def add_and_verify_commands(facts: FirewallFacts, rules: Sequence[str]) -> tuple[Command, Command]:

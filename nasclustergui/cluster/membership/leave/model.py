@@ -1,10 +1,11 @@
 """The facts about a node that is being drained or removed from the pool and etcd."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from nasclustergui.cluster.membership.join.model import JoinFacts
 from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.ports import PortRule
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.nodes.drain import DrainKeyState
 from nasclustergui.keyvalue.nodes.model import DrainMarker
@@ -63,6 +64,7 @@ class EtcdSuccession:
     Attributes:
         steps: Its promotion. There are none if an `obstacle` prevents it.
         heartbeat_nodes: The remaining nodes whose heartbeat gets the new list of members.
+        firewall_rules: What the steps open, by node. That includes a port for the member that is about to leave.
     """
 
     node: str
@@ -70,6 +72,7 @@ class EtcdSuccession:
     client_url: str = ""
     heartbeat_nodes: tuple[str, ...] = ()
     obstacle: str = ""
+    firewall_rules: Mapping[str, Sequence[PortRule]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

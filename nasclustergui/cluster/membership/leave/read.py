@@ -124,12 +124,12 @@ def _is_mounted_from(mounts: str, hosts: frozenset[str]) -> bool:
 
 
 def read_leave_steps(session: Session, node: str, job: Job) -> LifecycleSteps:
-    from nasclustergui.cluster.membership.leave import failover_pool, setup_traces  # Slow to import
+    from nasclustergui.cluster.membership.leave import failover_pool  # Slow to import
 
     ups = ups_leave_steps(read_nut_states([session.nodes[name] for name in session.nodes], job), node)
     subsystems = read_lifecycle_steps(session, node, LifecycleEvent.LEAVE, job)
     pool = failover_pool.read_pool_steps(session, node, job) if subsystems.data_steps else LifecycleSteps()
-    return concatenate_steps([pool, subsystems, ups, setup_traces.read_setup_reversal(session, node, job)])
+    return concatenate_steps([pool, subsystems, ups])
 
 
 def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFacts:
@@ -177,12 +177,21 @@ def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFact
         has_dedicated_etcd_user=own_user,
         lifecycle_steps=results["lifecycle"],
     )
-    if demotion is not None and not facts.lifecycle_steps.blockers:
-        facts = replace(facts, succession=read_succession(session, demotion, drains, job))
+    if not facts.lifecycle_steps.blockers:
+        facts = _with_last_steps(session, facts, job)
     bricks = _read_hosted_bricks(session, facts, eligible, job)
     if any(hosted.volume.snapshot_count for hosted in bricks):
         facts = replace(facts, snapshots=read_inventory(session.require_manager(GLUSTER).pool, job))
     return replace(facts, bricks=bricks)
+
+
+def _with_last_steps(session: Session, facts: NodeRemovalFacts, job: Job) -> NodeRemovalFacts:
+    """Add the successor in etcd, and the reversal of the setup."""
+    from nasclustergui.cluster.membership.leave.setup_traces import read_setup_reversal  # Imports the setup.
+
+    succession = read_succession(session, facts.etcd_demotion, facts.drains, job) if facts.etcd_demotion else None
+    reversal = read_setup_reversal(session, facts.node, succession.firewall_rules if succession else {}, job)
+    return replace(facts, succession=succession, lifecycle_steps=concatenate_steps([facts.lifecycle_steps, reversal]))
 
 
 def _through_other_node(state: GlusterState, node: str) -> GlusterState:

@@ -49,4 +49,10 @@ def read_succession(
         return EtcdSuccession(successor, obstacle=error.message_with_hint)
     heartbeats = read_heartbeats(session.nodes, [name for name in session.nodes if name != demotion.node], job)
     running = (name for name, status in heartbeats.items() if isinstance(status, HeartbeatStatus) and status.running)
-    return EtcdSuccession(successor, plan.steps, client_url=candidate.client_url, heartbeat_nodes=tuple(running))
+    return EtcdSuccession(
+        successor,
+        plan.steps,
+        client_url=candidate.client_url,
+        heartbeat_nodes=tuple(running),
+        firewall_rules=candidate.firewall_changes.missing_rules,
+    )

@@ -15,10 +15,13 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Step
+from nasclustergui.core.ports import PortRule
 from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.recipe import with_steps_of_chained_plans
 from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.machines.block_devices.model import DiskSurvey
+from nasclustergui.machines.firewall.addresses import revoke_sources_steps
+from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.backup.lifecycle import jobs_for_new_member
 from nasclustergui.subsystems.backup.model import BackupNode, BackupState
@@ -102,3 +105,10 @@ def test_impossible_promotion_is_named() -> None:
     facts = replace(removal.leaving(node="node1"), succession=EtcdSuccession("node3", obstacle="No passphrase."))
     plan = plan_remove_node(facts, suggest_destinations(facts), removal.PROFILE)
     assert "No passphrase." in [line.text for line in plan.consequences]
+
+
+def test_rule_that_the_promotion_adds_for_the_leaving_member_is_deleted_again() -> None:
+    planned = [PortRule(2380, sources=("10.0.0.1", "10.0.0.2"))]
+    (step,) = revoke_sources_steps("node4", FirewallFacts(FirewallKind.UFW), {"10.0.0.1"}, planned)
+    assert "10.0.0.1" in step.command_text
+    assert "10.0.0.2" not in step.command_text
