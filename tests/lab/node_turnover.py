@@ -4,6 +4,7 @@ import json
 from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
+from tests.lab.backports import add_backports
 from tests.lab.cluster import Lab
 from tests.lab.new_cluster import MANAGERS, Workstation
 from tests.lab.paths import HUB_ADDRESS
@@ -22,6 +23,7 @@ def set_up(workstation: Workstation, volume: str, **description: Any) -> None:
     lab = workstation.lab
     for n in lab.spec.numbers:
         finish_installation(lab, n)
+    add_backports(lab)
     workstation.describe(MANAGERS, **description)
     workstation.setup("--yes")
     workstation.file.unlink()
