@@ -1,5 +1,6 @@
 """From bare Debian 13 machines through the wizard and the window to a share on a failover volume."""
 
+import socket
 from contextlib import closing
 from pathlib import Path
 
@@ -21,6 +22,7 @@ from tests.lab.services.failover_volume import ADDRESS
 from tests.lab.services.shares import SHARE, SMB_PASSWORD, SMB_USER
 from tests.lab.setup_wizard import NUMBERS, TIMEOUT, answer_prompt, confirm_plan, log_in, wait_for_next
 from tests.lab.smb_cluster import smbclient
+from tests.lab.test_share_announcements import browse
 from tests.lab.test_shares_from_bare import open_form, run_form
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
@@ -85,6 +87,10 @@ def test_wizard_leads_to_a_share(cluster: Lab, tmp_path: Path, output: Path) -> 
         assert [line.key for line in overview.capacity.list.lines] == [DEFAULT_VOLUME]
         for n in NUMBERS:
             assert cluster.exec(n, "testparm", "-s", "--parameter-name=netbios name").stdout.strip() == "OFFICE"
+        answers = browse(cluster)
+        assert "OFFICE/Workgroup" in str(answers["wsd"])
+        (records,) = answers["smb"].values()
+        assert socket.inet_aton(ADDRESS).decode("latin-1") in records
 
         user = open_form(window, "share.users.create", AddSmbUserDialog)
         window.type(user.name, SMB_USER)

@@ -43,7 +43,8 @@ def failover_steps(facts: SetupFacts) -> LifecycleSteps:
     smb = with_expected_holders(facts, facts.smb)
     spec = SmbClusterSpec(nodes=tuple(machine.name for machine in facts.machines_needing(SetupPart.FAILOVER_VOLUME)))
     if not smb.ctdb_members:
-        spec = replace(spec, name=facts.description.services.server_name.upper())
+        name = facts.description.services.server_name
+        spec = replace(spec, name=name.upper(), announces_name=bool(name))
         return LifecycleSteps() if facts.has_failover_volume else _creation_steps(facts, volume, smb, spec)
     # CTDB is completed last, so an interrupted setup with a member has created the volume.
     if not (facts.has_failover_volume or (smb.share_state and volume.name in smb.share_state.failover_volumes)):

@@ -25,6 +25,10 @@ def smb_steps(facts: SetupFacts) -> LifecycleSteps:
     spec = SmbClusterSpec(nodes=tuple(machine.name for machine in pending))
     if not facts.smb.ctdb_members:
         spec = replace(
-            spec, volume=services.volume, addresses=services.smb_addresses, name=services.server_name.upper()
+            spec,
+            volume=services.volume,
+            addresses=services.smb_addresses,
+            name=services.server_name.upper(),
+            announces_name=bool(services.server_name),
         )
     return smb_setup_steps(replace(facts.smb, nodes=nodes), spec)
