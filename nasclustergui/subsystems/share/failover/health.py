@@ -29,12 +29,17 @@ def failover_problems(state: ShareState) -> Iterator[Problem]:
     yield from _pool_problems(state)
     yield from flush_problems(state)
     if state.failover_volumes:
-        from nasclustergui.subsystems.share.failover.referrals import referral_problems
         from nasclustergui.subsystems.share.failover.rescue.health import rescue_problems
-        from nasclustergui.subsystems.share.holders.placement import placement_problems
 
         yield from rescue_problems(state)
+    agents = (agent for volume in state.failover_volumes.values() for agent in volume.agents.values())
+    if any(agent.referred_shares or agent.ignores_referrals for agent in agents):
+        from nasclustergui.subsystems.share.failover.referrals import referral_problems
+
         yield from referral_problems(state)
+    if len(state.failover_volumes) > 1:
+        from nasclustergui.subsystems.share.holders.placement import placement_problems
+
         yield from placement_problems(state)
 
 
