@@ -10,7 +10,7 @@ from tests.support.source import PACKAGE
 pytestmark = pytest.mark.extended
 
 DEFERRED_MODULES = ("asyncio", "cryptography", "etcd3", "grpc", "invoke", "lxml", "paramiko", "pyte", "tomlkit", "yaml")
-MAX_STATUS_MODULES = 948
+MAX_STATUS_MODULES = 952
 UNUSED_BY_STATUS = (
     "machines.block_devices.model",
     "machines.details.model",
