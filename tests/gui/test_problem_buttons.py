@@ -249,6 +249,8 @@ def test_no_tile_shows_an_affected_object_as_healthy(space: Workspace) -> None:
     for fault in faults():
         state = replace(fault.state, profile=space.session.profile)  # It has every subsystem.
         tiles = {tile.title: tile for tile in overview_tiles(state, fault.verdict.object_statuses)}
+        if "Disks" in tiles:  # Ceph stores only failover volumes.
+            tiles["OSDs"] = tiles["Disks"]
         for tile in (tiles[titles[item.category]] for item in fault.objects if item.category in titles):
             assert tile.display_state not in HEALTHY_STATES, fault.description
             assert tile.unit != f"of {tile.value} healthy", fault.description

@@ -40,7 +40,7 @@ class ServicesStep(WizardStep):
         self.notifications_check = QCheckBox(_("Notifications with a standby node"))
         self.disks_check = QCheckBox(_("Disk monitoring"))
         self.share = QLineEdit()
-        self.server_name = QLineEdit(placeholderText=DEFAULT_NAME)
+        self.server_name = QLineEdit()
         self.virtual_ip_check = QCheckBox(_("Virtual IP with load balancers"))
         self.swarm_check = QCheckBox(_("Docker Swarm"))
         self.prometheus_check = QCheckBox(_("Prometheus"))
