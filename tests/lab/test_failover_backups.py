@@ -95,9 +95,7 @@ def test_volume_is_a_problem_until_it_has_a_backup(office: Lab) -> None:
     sources = f"--share={FAST_SHARE} --share={SHARE}"
     target = f"--target=rest:http://node3:8000/{JOB} {password_option(office)}"
     run_json(office, f"backup create {JOB} {sources} {target} {distant_schedules()} --yes")
-    on_holder(office, f"touch {MOUNT_POINT}/first-file")  # An empty volume needs no backup.
     assert warning in output_of(office, "status")
-    on_holder(office, f"rm {MOUNT_POINT}/first-file")
     assert smbclient(office, office.address(1), "put /etc/os-release release").returncode == 0
     move_volume(office, 2)
     run_json(office, f"backup run {JOB} --yes")
