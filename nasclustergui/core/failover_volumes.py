@@ -14,6 +14,7 @@ FULL_BELOW_BYTES = 1 << 20  # btrfs reserves room for each write, so it refuses 
 LOW_METADATA_BYTES = 32 << 20
 NEARFULL_RATIO = 0.85  # Ceph warns from there on.
 BACKFILLFULL_RATIO = 0.9  # Ceph moves no data onto a fuller disk. At 0.95, it stops all writes.
+OSD_METADATA_BYTES = 256 << 20  # What even the smallest OSD takes for itself under load
 REBUILD_OPTION = "mon_osd_min_in_ratio"
 _REBUILD_RATIO = 0.7  # The balancer does not run during a rebuild, so the disks fill unevenly.
 _MIN_GROUPS_PER_OSD = 32
@@ -69,7 +70,7 @@ def usable_bytes(disks: Sequence[HostDisk]) -> int:
     for (_host, size), weight in zip(disks, balanced_weights(disks), strict=True):
         # The balancer leaves a disk up to one placement group too many, which matters for a very small one.
         most_groups = min(groups, groups * weight / replicated + 1)
-        limits.append(size * BACKFILLFULL_RATIO * groups / most_groups)
+        limits.append(max(0, size * BACKFILLFULL_RATIO - OSD_METADATA_BYTES) * groups / most_groups)
     return int(min(limits))
 
 

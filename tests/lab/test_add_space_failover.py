@@ -47,7 +47,7 @@ class Layout(NamedTuple):
 LAYOUTS = {
     "second_disk": Layout(first_disk=5, new_disks=(5, 5, 5), finished=1, size=8),
     "unequal": Layout(first_disk=3, new_disks=(5, 6, 8), finished=0, size=6),
-    "four_nodes": Layout(first_disk=3, new_disks=(5, 5, 0, 0), finished=2, size=5),
+    "four_nodes": Layout(first_disk=3, new_disks=(5, 5, 0, 0), finished=2, size=4),
 }
 
 

@@ -30,6 +30,10 @@ def test_second_disk_in_each_node_doubles_the_space() -> None:
     assert usable_bytes(disks([[4, 4]] * 3)) == 2 * usable_bytes(disks([[4]] * 3)) == 6.8 * TB
 
 
+def test_smallest_disks_keep_room_for_their_metadata() -> None:
+    assert usable_bytes([(node, 5120 * MIB) for node in "abc"] * 2) // MIB == 8440  # 85 % would be 8704
+
+
 def test_tiny_disk_beside_a_large_one_limits_the_space() -> None:
     assert usable_bytes(disks([[8, 0.1]] * 3)) < usable_bytes(disks([[8]] * 3))
 

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from nasclustergui.core.failover_volumes import FAILOVER_COPIES, HostDisk, usable_bytes
+from nasclustergui.core.failover_volumes import FAILOVER_COPIES, OSD_METADATA_BYTES, HostDisk, usable_bytes
 from nasclustergui.machines.programs.catalog import FAILOVER_AGENT
 
 PACKAGES = FAILOVER_AGENT.packages
@@ -104,7 +104,8 @@ class PoolFacts:
 
     def fullest_fraction(self, claimed: int) -> float:
         """Return how full the fullest disk would be with `claimed` bytes, as the placement groups lie now."""
-        return max((claimed * disk.groups / max(1, self.groups) / disk.size for disk in self.disks), default=0.0)
+        per_group = claimed / max(1, self.groups)
+        return max(((per_group * disk.groups + OSD_METADATA_BYTES) / disk.size for disk in self.disks), default=0.0)
 
     def room_for(self, name: str) -> int:
         """Return the largest size that this volume may have."""
