@@ -145,20 +145,25 @@ def plan_add_failover_space(
         text = _("The volume already has all the room on its disks.")
         raise AlreadyInEffect(text, hint=str(no_disks_error()))
     size = size or pool.room_for(name)
-    cluster = facts.smb.profile.name
-    osds = plan_add_osds(ceph, surveys, disks, cluster) if has_new_disks else Plan("", cluster, steps=())
-    growth = plan_grow_failover_volume(replace(facts, pool=pool), name, size)
+    plan = plan_grow_failover_volume(replace(facts, pool=pool), name, size)
+    if has_new_disks:
+        plan = _after_new_osds(plan, plan_add_osds(ceph, surveys, disks, plan.cluster))
     effect = _("Volume {volume} grows from {before} to {after}, once the copies are spread over the disks.")
-    return Plan(
+    return replace(
+        plan,
         title=add_space_title(name),
-        cluster=cluster,
-        steps=(*as_stage(_("Add the disks"), osds.steps), *growth.steps),
-        consequences=sort_by_severity((*osds.consequences, *growth.consequences)),
-        undo_text=_("This cannot be undone."),
         cancel_effect_text=_("Completed steps are kept. Make the same change again to continue."),
-        locked_resources=(*osds.locked_resources, *growth.locked_resources),
         icon="plus",
         effect=effect.format(volume=name, before=format_size(volume.size), after=format_size(size)),
+    )
+
+
+def _after_new_osds(growth: Plan, osds: Plan) -> Plan:
+    return replace(
+        growth,
+        steps=(*as_stage(_("Add the disks"), osds.steps), *growth.steps),
+        consequences=sort_by_severity((*osds.consequences, *growth.consequences)),
+        locked_resources=(*osds.locked_resources, *growth.locked_resources),
     )
 
 
