@@ -23,6 +23,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.units import format_count, format_size
+from nasclustergui.machines.block_devices.model import BRICKS_FOLDER
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.subsystems.gluster.bricks import plans as brick_plans
 from nasclustergui.subsystems.gluster.bricks.removal import assess_space, find_remove_brick_task
@@ -297,8 +298,8 @@ def destinations_for(
 ) -> tuple[BrickDestination, ...]:
     """Return the possible destinations of a brick, best first.
 
-    A destination needs enough space and a node without another brick of the set. Other racks and unused disks are
-    preferred.
+    A destination needs enough space and a node without another brick of the set. Other racks, unused disks and
+    disks that were prepared for bricks are preferred.
     """
     brick_set = volume.brick_set_of(brick.name)
     others = {sibling.node or sibling.host for sibling in brick_set if sibling is not brick}
@@ -307,7 +308,8 @@ def destinations_for(
     for disk in disks:
         destination = _destination_on(volume, disk, state, inspected_storage) if disk.node not in others else None
         if destination is not None and not _is_unsuitable(volume, brick, destination.storage):
-            rank = (disk.rack in racks, bool(disk.used_by_volumes), bool(disk.warning), -disk.free, disk.key)
+            is_other = not disk.mount.startswith(f"{BRICKS_FOLDER}/")
+            rank = (disk.rack in racks, bool(disk.used_by_volumes), bool(disk.warning), is_other, -disk.free, disk.key)
             by_rank[rank] = destination
     return tuple(by_rank[rank] for rank in sorted(by_rank))
 

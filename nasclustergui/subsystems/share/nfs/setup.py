@@ -71,14 +71,16 @@ def plan_setup_nfs(state: ShareState, facts: NfsSetupFacts, cluster: str) -> Pla
     )
 
 
-def _require_shared_directory(state: ShareState) -> str:
+def _require_shared_directory(state: ShareState, joining: str = "") -> str:
     """Return the directory of CTDB's cluster lock, in which the nodes also keep their lists of NFS clients.
 
     Return "" if the lock is in Ceph. Only failover volumes can then be exported, which have lists of their own.
+    After an interrupted run, CTDB already lists the `joining` node, although it is no share node yet.
     """
     if state.ctdb is None or not state.public_addresses:
         raise InvalidInput(_("NFS needs CTDB and its floating addresses."), hint=_("Set up clustered SMB first."))
-    if unknown := [member.node for member in state.ctdb.members if state.node(member.node) is None]:
+    others = (member.node for member in state.ctdb.members if member.node != joining)
+    if unknown := [name for name in others if state.node(name) is None]:
         text = _("These CTDB nodes are not among the profile's share nodes: {nodes}.")
         raise InvalidInput(text.format(nodes=", ".join(unknown)))
     for word in reversed(state.ctdb.cluster_lock.split()):  # A path, or a helper with arguments
@@ -99,7 +101,7 @@ def removal_step(node: str) -> Step:
 def node_steps(state: ShareState, server: NfsServer, facts: NfsNodeFacts, config: NfsConfig) -> Iterator[Step]:
     """Yield the steps that the node still needs. Raises InvalidInput."""
     node = server.node
-    directory = _require_shared_directory(state)
+    directory = _require_shared_directory(state, node)
     if server.has_unmanaged_server or facts.is_port_in_use:
         text = _("{node} already has an NFS server, or another program uses port 2049.").format(node=node)
         raise InvalidInput(text, hint=_("The existing service is left unchanged. A node can run only one NFS server."))

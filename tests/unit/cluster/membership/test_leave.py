@@ -182,6 +182,11 @@ def test_destination_is_outside_the_set_has_space_and_is_not_draining() -> None:
     ]
 
 
+def test_prepared_disk_is_preferred_to_a_larger_file_system() -> None:
+    facts = leaving(disks=(replace(disk("node4", free=95), mount="/srv/other"), disk("node4")))
+    assert [place.spec.path for place in suggest_destinations(facts).values() if place] == ["/bricks/d1/data"]
+
+
 def test_two_bricks_go_to_two_disks() -> None:
     facts = leaving(DATA, volume(name="more"), disks=(disk("node4"), disk("node5")))
     chosen = suggest_destinations(facts)

@@ -152,6 +152,13 @@ def test_added_node_serves_nfs_before_ctdb_starts() -> None:
         assert titles.index("Configure and restart NFS-Ganesha") < titles.index("Start and enable ctdb")
 
 
+def test_interrupted_join_continues_although_ctdb_already_lists_the_node() -> None:
+    state = replace(SERVING, nodes=tuple(node for node in SERVING.nodes if node.name != "node3"))
+    assert state.ctdb_member("node3")
+    facts = replace(facts_with_candidate(NfsServer("node3")), share_state=state)
+    assert "Start and enable ctdb" in [step.title for step in join_steps(facts, "node3").steps]
+
+
 def test_node_with_its_own_nfs_server_stays_out_of_ctdb() -> None:
     joining = join_steps(facts_with_candidate(NfsServer("node3", has_unmanaged_server=True)), "node3")
     assert not joining.steps
