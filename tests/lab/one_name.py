@@ -65,7 +65,10 @@ def assert_all_open(lab: Lab, shares: Iterable[str], addresses: Iterable[str]) -
 
 
 class WindowsLikeClient:
-    """Uses one GUID for all its connections, so Samba hands them to the process of the first one."""
+    """Uses one GUID for all its connections, so Samba hands them to the process of the first one.
+
+    When one of them is closed, Samba ends the others on that node too, since their addresses are floating ones.
+    """
 
     def __init__(self, lab: Lab) -> None:
         self._lab = lab

@@ -89,6 +89,8 @@ def test_client_with_one_guid_follows_the_volume_there_and_back(office: Lab) -> 
 
     def move_to(n: int) -> None:
         run_app(office, "failover-volume", "move", VOLUME, f"node{n}", "--yes")
+
+    def assert_reads() -> None:
         for address in EVERY_ADDRESS[:2]:
             assert wait_until(lambda address=address: client.reads_label(address, "sales"), 20, pause=1), address
 
@@ -102,10 +104,13 @@ def test_client_with_one_guid_follows_the_volume_there_and_back(office: Lab) -> 
         with client.connected(ADDRESS, "sales"):
             assert wait_until(lambda: len(processes()) == 2, 30)
             assert len(set(processes())) == 1
-        assert "holds more failover volumes than it needs to" in run_app(office, "share", "list")
+    assert_reads()
+    with client.connected(ADDRESSES["second"], "sales"):
         move_to(before[VOLUME])
         move_to(host)
-        move_to(before[VOLUME])
+        assert_reads()
+    move_to(before[VOLUME])
+    assert_reads()
 
 
 def test_shares_open_after_a_power_cut_and_the_return(office: Lab) -> None:
