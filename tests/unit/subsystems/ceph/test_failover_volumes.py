@@ -161,4 +161,4 @@ def test_only_a_copy_with_another_place_is_said_to_be_rebuilt(down: tuple[int, .
     state = ceph_states.with_osds_down(ceph_states.degraded(), *down)
     (problem,) = (problem for problem in problems(state) if problem.key == "ceph/check/OSD_DOWN")
     assert ("Ceph rebuilds them elsewhere" in problem.text) is is_rebuilt
-    assert "replace it" in problem.advice[0]
+    assert "use “Replace disk…”" in problem.advice[0]
