@@ -19,10 +19,18 @@ from tests.lab.procs import wait_until
 SNAPSHOT_UNIT = "nascluster-subvolumes"
 
 
+def add_node(office: Office, random: Random) -> None:
+    lab = office.lab
+    new = office.add_machine("worker")
+    password = office.secret_file(lab.credentials["ssh"]["root"])
+    login = f"--password-file={password} --fingerprint={lab.host_key_fingerprint(new.machine)}"
+    office.change(f"node add {new.name} {lab.address(new.machine)} --install {login}")
+
+
 def grow_volume(office: Office, random: Random) -> None:
+    disks = " ".join(f"{member.name}:{office.lab.add_disk(member.machine)}" for member in office.members)
     size = f"{2500 + 100 * len(office.state.past_events)}MB"
-    office.change(f"failover-volume grow {office.storage.volume} {size}")
-    office.state.grown_size = size
+    office.change(f"storage add-space {office.storage.volume} {disks} --size={size}")
 
 
 def move_volume(office: Office, random: Random) -> None:
@@ -44,9 +52,9 @@ def crash_holder(office: Office, random: Random) -> None:
 
 def replace_disk(office: Office, random: Random) -> None:
     member = random.choice(office.members)
-    osd, disk = random.choice(sorted(office.osd_disks(member).items()))
-    office.change(f"ceph osd add {member.name}:{office.lab.add_disk(member.machine)}")
-    office.change(f"ceph osd remove {osd} --confirm=osd.{osd}")
+    disk = random.choice(sorted(office.osd_disks(member).values()))
+    new_disk = office.lab.add_disk(member.machine)
+    office.change(f"storage replace-disk {member.name} {disk} --new={new_disk} --confirm={member.name}")
     office.lab.remove_disk(member.machine, disk)
 
 
@@ -86,7 +94,7 @@ def restore_cluster(office: Office, random: Random) -> None:
 
 
 EVENTS: dict[str, events.Event] = {
-    "add": events.add_node,
+    "add": add_node,
     "grow": grow_volume,
     "move": move_volume,
     "crash-holder": crash_holder,

@@ -123,8 +123,8 @@ def judge_backup(office: Office, documents: Documents) -> None:
     if not runners:
         raise ClientFailure("no node has the backup timer")
     runner = runners[len(office.state.past_events) % len(runners)]
-    if office.storage.is_failover and (holder := office.file_server()) in runners:
-        runner = holder  # The others leave the run to it. From an added node, they fetch the volume.
+    if office.storage.is_failover:
+        runner = office.file_server()  # The others leave the run to it.
     unit = f"nascluster-backup-now@{BACKUP_JOB}.service"
     office.lab.exec(runner.machine, "systemctl", "start", "--wait", unit, timeout=JOB_SECONDS)
     with TemporaryDirectory() as folder:

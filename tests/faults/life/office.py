@@ -65,7 +65,6 @@ class OfficeState:
     used_machines: int = 0
     finished_features: list[str] = field(default_factory=list)
     past_events: list[str] = field(default_factory=list)
-    grown_size: str = ""  # of the failover volume
 
 
 class Office:
@@ -154,14 +153,10 @@ class Office:
             **self.storage.description,
             "nodes": machines,
         }
-        if self.state.grown_size:
-            description["failover_volume"] = {**description["failover_volume"], "size": self.state.grown_size}
         self.first_workstation.file.write_text(tomlkit.dumps(description))
         self.change(f"setup {self.first_workstation.file} {self.first_login(*new_members)}")
 
     def _prepared_disks(self, member: Member) -> list[str]:
-        if self.storage.is_failover:
-            return list(self.osd_disks(member).values())
         return self.lab.exec(member.machine, "awk", '$2 ~ "^/bricks/" { print $1 }', "/proc/mounts").stdout.split()
 
     def add_machine(self, role: str) -> Member:
