@@ -16,6 +16,7 @@ NEARFULL_RATIO = 0.85  # Ceph warns from there on.
 BACKFILLFULL_RATIO = 0.9  # Ceph moves no data onto a fuller disk. At 0.95, it stops all writes.
 OSD_METADATA_BYTES = 256 << 20  # What even the smallest OSD takes for itself under load
 REBUILD_OPTION = "mon_osd_min_in_ratio"
+CRUSH_WEIGHT_BYTES = 1 << 40  # The unit of an OSD's weight
 _REBUILD_RATIO = 0.7  # The balancer does not run during a rebuild, so the disks fill unevenly.
 _MIN_GROUPS_PER_OSD = 32
 _MAX_GROUPS_PER_OSD = 200

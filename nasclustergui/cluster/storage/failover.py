@@ -17,8 +17,6 @@ from nasclustergui.subsystems.share.model.failover import FailoverVolume
 from nasclustergui.subsystems.share.subsystem import SHARE
 from nasclustergui.ui.theme.states import DisplayState
 
-_CRUSH_WEIGHT_BYTES = 1 << 40
-
 
 def failover_volumes(state: ClusterState) -> Iterator[StorageVolume]:
     shares = state.state_of(SHARE)
@@ -97,11 +95,10 @@ def _ceph_of_volumes(state: ClusterState) -> CephState | None:
 
 
 def _pool_facts(ceph: CephState) -> PoolFacts:
-    """An OSD that is down reports no size, but its weight stays."""
-    disks = (OsdDisk(osd.host, osd.size or round(osd.crush_weight * _CRUSH_WEIGHT_BYTES)) for osd in ceph.osds)
+    """A dead disk still counts, but not one that is being emptied."""
     others = (pool for pool in ceph.pools if pool.name != FAILOVER_POOL and not pool.is_internal)
     return PoolFacts(
-        disks=tuple(disk for disk in disks if disk.size),
+        disks=tuple(OsdDisk(osd.host, osd.capacity) for osd in ceph.osds if osd.crush_weight),
         other_pools_bytes=sum((pool.stored or 0) * pool.size // pool.data_chunks for pool in others),
     )
 

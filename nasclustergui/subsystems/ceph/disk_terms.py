@@ -54,6 +54,15 @@ def _wording(state: CephState, problem: Problem) -> Wording | None:
                 _("Clients hang until Ceph turns to the other copies."),
                 _("Check the node and the disk."),
             )
+        case ["osd-contact", node, "cut"] if node:
+            return Wording(
+                _("Other nodes cannot reach a disk in {node}").format(node=node),
+                _("Its service runs, but cannot exchange data. Clients hang meanwhile."),
+                problem.advice[0],
+            )
+        case ["osd-contact", node, "workstation"] if node:
+            title = _("This workstation cannot reach the disks in {node}").format(node=node)
+            return Wording(title, problem.text, " ".join(problem.advice))
         case ["statistics"]:
             return Wording(_("The state of the copies is unknown"), problem.text, problem.advice[0])
         case ["images", _pool]:

@@ -7,6 +7,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.ceph.availability import is_blocked
+from nasclustergui.subsystems.ceph.failover_volumes import stores_only_failover_volumes
 from nasclustergui.subsystems.ceph.features import feature_functions
 from nasclustergui.subsystems.ceph.messenger import MESSENGER_PROBE, messenger_probes
 from nasclustergui.subsystems.ceph.model import (
@@ -47,9 +48,32 @@ def _endpoints(state: CephState) -> Iterator[Endpoint]:
         return
     yield _monitors_endpoint(state)
     contacts = {osd.id: osd_probes(osd, osd.listeners) for osd in state.osds if osd.is_up}
-    yield from (_pool_endpoint(state, pool, contacts) for pool in state.pools)
+    if stores_only_failover_volumes(state):
+        yield from _endpoints_in_disk_terms(state, contacts)
+    else:
+        yield from (_pool_endpoint(state, pool, contacts) for pool in state.pools)
     for feature_endpoints in feature_functions("endpoints", "endpoints"):
         yield from feature_endpoints(state)
+
+
+def _endpoints_in_disk_terms(state: CephState, contacts: Mapping[int, list[Probe]]) -> Iterator[Endpoint]:
+    advice = _("Check the node's disks on the Storage page, and the network between the nodes.")
+    renamed = {
+        osd.id: [replace(probe, target=_disk_service_name(osd), advice=advice) for probe in contacts.get(osd.id, ())]
+        for osd in state.osds
+    }
+    for pool in state.pools:
+        endpoint = _pool_endpoint(state, pool, renamed)
+        target = _("Ceph's own storage") if pool.is_internal else _("The storage of the failover volumes")
+        probes = (
+            replace(each, target=target, advice=advice) if each.kind == POOL_PROBE else each for each in endpoint.probes
+        )
+        yield replace(endpoint, kind=_("Storage in Ceph"), probes=tuple(probes))
+
+
+def _disk_service_name(osd: Osd) -> str:
+    disks = ", ".join(device.removeprefix("/dev/") for device in osd.devices)
+    return _("The service of disk {disk}").format(disk=disks or osd.id)
 
 
 def pool_endpoint_key(pool: Pool) -> str:

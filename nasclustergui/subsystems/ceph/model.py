@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from functools import cached_property
 
+from nasclustergui.core.failover_volumes import CRUSH_WEIGHT_BYTES
 from nasclustergui.core.profile import CephProfile
 from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.ceph.cephfs.model import BlocklistEntry, CephFsInventory
@@ -170,6 +171,11 @@ class Osd:
     @property
     def name(self) -> str:
         return f"osd.{self.id}"
+
+    @property
+    def capacity(self) -> int:
+        """Its size, which is also known while it is down."""
+        return self.size or self.disk_size or round(self.crush_weight * CRUSH_WEIGHT_BYTES)
 
     @property
     def is_unused(self) -> bool:

@@ -18,7 +18,6 @@ from nasclustergui.subsystems.ceph.model import CephState, Pool, RbdImage
 from nasclustergui.subsystems.ceph.validation import require_image_list
 
 _GIB = 1 << 30
-_TIB = 1 << 40  # The unit of CRUSH weights
 
 
 def require_room_for_image(state: CephState, image: RbdImage) -> None:
@@ -89,7 +88,7 @@ def volume_disks(state: CephState) -> dict[int, HostDisk]:
     volumes = state.pool(FAILOVER_POOL)
     osd_ids = _osd_ids(state, volumes) if volumes else set()
     osds = (osd for osd in state.osds if osd.is_in and osd.id in osd_ids)
-    return {osd.id: (osd.host, osd.size or int(osd.crush_weight * _TIB)) for osd in osds}
+    return {osd.id: (osd.host, osd.capacity) for osd in osds}
 
 
 def claimed_bytes(state: CephState) -> int | None:

@@ -6,24 +6,29 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.cluster.node_status import node_status_label
+from nasclustergui.cluster.probes.health import probe_problems
 from nasclustergui.cluster.storage.read import storage_report
 from nasclustergui.cluster.storage.replace_disk.facts import DiskReplacementFacts
 from nasclustergui.cluster.storage.replace_disk.plans import plan_replace_data_disk
 from nasclustergui.cluster.verdict import compute_verdict, find_problems
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Problem, Severity
+from nasclustergui.core.probes import EndpointStatus, FailureKind, Observation, ProbeOutcome
 from nasclustergui.machines.block_devices.data_disks import DiskCondition, DiskIdentity
 from nasclustergui.machines.block_devices.model import DiskFinding, DiskFindingKind
 from nasclustergui.machines.details.model import BlockDevice, MachineDetails, MachineFacts
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.ceph import health
-from nasclustergui.subsystems.ceph.model import HealthCheck, HealthStatus
+from nasclustergui.subsystems.ceph.diagnosis import contact_problems
+from nasclustergui.subsystems.ceph.disk_terms import in_disk_terms
+from nasclustergui.subsystems.ceph.endpoints import endpoints
+from nasclustergui.subsystems.ceph.model import HealthCheck, HealthStatus, Listener
 from nasclustergui.subsystems.ceph.osds.filling import filling_obstacle
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
 from tests.recorded import ceph_states, pools
 from tests.recorded.states import having
-from tests.support import disk_states
+from tests.support import disk_states, probe_states
 from tests.support.data_disk_states import (
     NEW,
     RECORD,
@@ -146,6 +151,22 @@ def test_only_an_office_gets_other_words_for_the_health_checks(code: str) -> Non
     (problem,) = health.problems(replace(office_ceph(), checks=checks))
     assert not CEPH_WORDS.search(words_of(problem))
     assert "RAW TEXT" in health.problems(replace(ceph_states.healthy(), checks=checks))[0].title
+
+
+@pytest.mark.parametrize("answers", [(False, False), (True, False)], ids=("silent", "cut off"))
+def test_failed_probes_of_an_office_speak_of_disks(answers: tuple[bool, bool]) -> None:
+    ceph = office_ceph()
+    ceph = replace(ceph, osds=tuple(replace(osd, listeners=(Listener(f"10.0.0.{osd.id}", 6800),)) for osd in ceph.osds))
+    silence = Observation("node1", ProbeOutcome.FAILED, failure=FailureKind.NO_RESPONSE)
+    statuses = [
+        EndpointStatus(endpoint, tuple(probe_states.result(probe, silence) for probe in endpoint.probes))
+        for endpoint in endpoints(ceph, ceph.profile)
+    ]
+    contacts = {ceph.osds[0]: dict(zip(("node2", "node3"), answers, strict=True))}
+    causes = [in_disk_terms(ceph, problem) for problem in contact_problems(ceph, contacts, statuses)]
+    problems = [*causes, *probe_problems(probe_states.probes_state(*statuses), ())]
+    assert len(problems) > 2
+    assert [problem.title for problem in problems if CEPH_WORDS.search(words_of(problem))] == []
 
 
 def test_dead_osd_keeps_its_id_and_its_weight_unless_the_size_changes() -> None:

@@ -16,7 +16,7 @@ from nasclustergui.cluster.storage.replace_disk.steps import (
 )
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
-from nasclustergui.core.failover_volumes import FAILOVER_COPIES, usable_bytes
+from nasclustergui.core.failover_volumes import CRUSH_WEIGHT_BYTES, FAILOVER_COPIES, usable_bytes
 from nasclustergui.core.i18n import _
 from nasclustergui.core.osd_memory import lacks_memory
 from nasclustergui.core.plan import Consequence, Step, as_stage
@@ -194,11 +194,7 @@ def _work_without_osd(facts: DiskReplacementFacts, new: SurveyedDevice | None) -
 
 
 def _old_size(facts: DiskReplacementFacts, osd: Osd) -> int:
-    return facts.disk.identity.size or _size_of(osd)
-
-
-def _size_of(osd: Osd) -> int:
-    return osd.disk_size or round(osd.crush_weight * steps.CRUSH_WEIGHT_BYTES)
+    return facts.disk.identity.size or osd.capacity
 
 
 def _changes_size(facts: DiskReplacementFacts, osd: Osd, new: SurveyedDevice) -> bool:
@@ -209,7 +205,7 @@ def _require_size(facts: DiskReplacementFacts, osd: Osd, new: SurveyedDevice) ->
     """A disk may be smaller than the old one if the volumes at their full size, and all other data, still fit."""
     assert facts.osd is not None
     ceph = facts.osd.ceph
-    others = [(each.host, _size_of(each)) for each in ceph.osds if each != osd and each.is_in and each.crush_weight]
+    others = [(each.host, each.capacity) for each in ceph.osds if each != osd and each.is_in and each.crush_weight]
     stored = sum((pool.stored or 0) * pool.size // pool.data_chunks for pool in ceph.pools) // FAILOVER_COPIES
     claimed = facts.osd.pool.claimed_bytes if facts.osd.pool else stored
     old_size = _old_size(facts, osd)
@@ -228,7 +224,7 @@ def _settings_steps(facts: DiskReplacementFacts, osd: Osd, new: SurveyedDevice) 
         return []
     kept = (each for each in facts.osd.ceph.osds if each != osd and each.is_in and each.crush_weight)
     disks = [
-        OsdDisk(each.host, _size_of(each), weight=round(each.crush_weight * steps.CRUSH_WEIGHT_BYTES))
+        OsdDisk(each.host, each.capacity, weight=round(each.crush_weight * CRUSH_WEIGHT_BYTES))
         for each in kept
         if not (each.is_up and each.node == osd.node and new.path in each.devices)
     ]

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.check_args import to_args
+from nasclustergui.core.failover_volumes import CRUSH_WEIGHT_BYTES
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step, as_bookkeeping
 from nasclustergui.core.postcondition import verified_by_task_waiter
@@ -17,7 +18,6 @@ from nasclustergui.subsystems.ceph.osds.disk_plans import release_osd_step, stop
 from nasclustergui.subsystems.ceph.osds.plans import osd_map_condition
 from nasclustergui.subsystems.ceph.steps import admin_step, ceph_step
 
-CRUSH_WEIGHT_BYTES = 1 << 40
 _NO_UUID = "00000000-0000-0000-0000-000000000000"
 
 

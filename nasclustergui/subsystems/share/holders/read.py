@@ -5,14 +5,12 @@ from collections import Counter
 from typing import Any
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.failover_volumes import FAILOVER_POOL
+from nasclustergui.core.failover_volumes import CRUSH_WEIGHT_BYTES, FAILOVER_POOL
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node, run_checked
 from nasclustergui.subsystems.share.holders.facts import OsdDisk, PoolFacts
-
-_TIB = 1 << 40  # The unit of CRUSH weights
 
 
 def read_pool_facts(node: Node, job: Job) -> PoolFacts:
@@ -51,7 +49,7 @@ def _parse_disks(answers: dict[str, Any]) -> tuple[OsdDisk, ...]:
             int(osd["bluestore_bdev_size"]),
             is_rotational=osd.get("rotational") == "1",
             is_up=bool(in_use[osd["id"]]["up"]),
-            weight=int(weights[osd["id"]] * _TIB),
+            weight=int(weights[osd["id"]] * CRUSH_WEIGHT_BYTES),
             groups=groups[osd["id"]],
         )
         for osd in answers["metadata"]

@@ -50,6 +50,11 @@ DISK_PROBLEMS = ProblemKeys("nodes/{node}/smart/(?P<device>.+)")  # A disk has o
 _DEAD_DISK_QUERY = (
     f'max by ({NODE_LABEL}, disk) ({FAILED_DISK}{{osd=""}} or {FAILED_DISK} and on (osd) nascluster_ceph_osd_down == 1)'
 )
+# Ceph can have the successor up before the node has looked at its disks again.
+_AWAITS_VERDICT = (
+    f"({FAILED_DISK} == 1 and on () nascluster_ceph_responds == 0) "
+    f"or ({FAILED_DISK} == 1 and on (osd) nascluster_ceph_osd_down == 0)"
+)
 _COPIES_ARE_MISSING = (
     'nascluster_ceph_check{code=~"PG_DEGRADED|PG_AVAILABILITY"} or nascluster_ceph_osd_down == 1 '
     "or gluster_brick_up == 0 or gluster_volume_heal_count > 0"
@@ -85,7 +90,7 @@ def disk_rules() -> Iterator[BuiltinRule]:
         is_about_storage=True,
         evidence=EvidenceSite.OWN_NODE,
         observed_while=f"on ({NODE_LABEL}) {FAILED_DISK} == 0 unless on ({NODE_LABEL}, disk) {FAILED_DISK} == 1",
-        exists_while=f"on ({NODE_LABEL}, disk) {FAILED_DISK} == 1 and on () nascluster_ceph_responds == 0",
+        exists_while=f"on ({NODE_LABEL}, disk) ({_AWAITS_VERDICT})",
         explained_while=(f"on ({NODE_LABEL}, disk) ({_SUCCESSOR_LACKS_COPIES})",),
         group=MessageGroup.DISK,
         rank=0,

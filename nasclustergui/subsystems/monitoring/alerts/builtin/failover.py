@@ -153,7 +153,7 @@ def failover_rules() -> Iterator[BuiltinRule]:
             threshold=NEARLY_FULL_PERCENT,
             clear_threshold=NEARLY_FULL_PERCENT - 2,
             for_seconds=60,
-            note=_("The failover volume is nearly full. Grow it, or delete files."),
+            note=_("The failover volume is nearly full. Add space, or delete files."),
         ),
         condition=Measure(_("Failover volume usage (%)")),
         message=RuleMessage(
@@ -176,7 +176,7 @@ def failover_rules() -> Iterator[BuiltinRule]:
             threshold=FULL_BELOW_BYTES,
             for_seconds=60,
             severity=Severity.CRITICAL,
-            note=_("The failover volume is full, and clients cannot write. Grow it, or delete files."),
+            note=_("The failover volume is full, and clients cannot write. Add space, or delete files."),
         ),
         condition=_("Failover volume full for {time}"),
         message=RuleMessage(
@@ -197,7 +197,7 @@ def failover_rules() -> Iterator[BuiltinRule]:
             fires_above=False,
             threshold=LOW_METADATA_BYTES,
             for_seconds=300,
-            note=_("The failover volume is short of space for its metadata. Grow it, or delete files."),
+            note=_("The failover volume is short of space for its metadata. Add space, or delete files."),
         ),
         condition=_("Failover volume short of metadata space for {time}"),
         message=RuleMessage(
@@ -277,7 +277,7 @@ def failover_rules() -> Iterator[BuiltinRule]:
             query=_fault_of_share("snapshots_thinned"),
             threshold=0,
             for_seconds=0,
-            note=_("Grow the volume, or let the schedules keep fewer snapshots."),
+            note=_("Add space, or let the schedules keep fewer snapshots."),
         ),
         condition=_("Snapshots deleted for lack of space"),
         message=RuleMessage(

@@ -159,7 +159,7 @@ def gluster_rules() -> Iterator[BuiltinRule]:
             threshold=1,
             for_seconds=60,
             severity=Severity.CRITICAL,
-            note=_("The volume is full, and clients cannot write. Add bricks, or delete files."),
+            note=_("The volume is full, and clients cannot write. Add space, or delete files."),
         ),
         condition=_("Volume full for {time}"),
         message=RuleMessage(event=_("volume {volume} is full"), ending=_("volume {volume} is no longer full")),

@@ -138,14 +138,16 @@ def test_dead_disk_is_its_own_alert_beside_a_standing_warning_also_once_it_is_ou
     office.check(tmp_path, alerts, {18: (WORK, DEGRADED)})
 
 
-def test_dead_disk_is_one_alert_until_its_successor_has_all_copies(tmp_path: Path) -> None:
+@pytest.mark.parametrize("successor_starts", [26, 32], ids=("Ceph knows first", "the node knows first"))
+def test_dead_disk_is_one_alert_until_its_successor_has_all_copies(successor_starts: int, tmp_path: Path) -> None:
     office = Office()
     office.hold("nas2", ALWAYS)
     old = 'osd="osd.2",disk="S/N:OLD"'
     office.add("nas3", "nascluster_data_disk_failed", old, zero=range(10), during=range(30))
     office.add("nas3", "nascluster_data_disk_failed", 'osd="osd.2",disk="S/N:NEW"', value=0, during=range(30, STEPS))
     office.add("nas3", "nascluster_disk_replacement", old, during=range(28, 85))
-    office.add("nas1", "nascluster_ceph_osd_down", 'osd="osd.2",host="nas3"', during=range(10, 32))
+    is_up = {*range(10), *range(successor_starts, STEPS)}
+    office.add("nas1", "nascluster_ceph_osd_down", 'osd="osd.2",host="nas3"', zero=is_up)
     office.ceph_reports("PG_DEGRADED", range(10, 84))
     office.check(tmp_path, {"disk-dead nas3": range(12, 85)})
 
