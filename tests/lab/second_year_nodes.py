@@ -28,6 +28,7 @@ def add_fourth_node(office: Office) -> None:
     """The machine has a password login, an unknown host key, a firewall and none of the packages."""
     window = office.window
     finish_installation(office.lab, 4)
+    blank_disks = office.lab.sh(4, "ls -d /sys/block/sd*").stdout.split()
     clicks_before = window.clicks
     _show_nodes(window)
     assert window.opener.workspace is not None
@@ -40,7 +41,7 @@ def add_fourth_node(office: Office) -> None:
     window.wait(lambda: _answer_prompts(window, "lab-admin") and _is_checked(dialog), "the checks", TIMEOUT)
     window.shot(office.pictures, f"{office.picture_prefix}-add-node", dialog)
     assert dialog.review_button.isEnabled(), window.describe()
-    assert [box.isChecked() for box in dialog.disk_boxes.values()] == [True]
+    assert [box.isChecked() for box in dialog.disk_boxes.values()] == [True] * len(blank_disks)
     window.click(dialog.review_button)
     _run_plan(office, "add-node-plan")
     assert window.clicks - clicks_before <= MAX_CLICKS
