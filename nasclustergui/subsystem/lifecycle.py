@@ -36,6 +36,7 @@ class LifecycleSteps(NamedTuple):
 
     A removal runs the `data_steps` of all subsystems first, while the node still has its roles, and the `final_steps`
     once it has left everything else. It opens the ports of `listening_services`, which take over from the node.
+    `unread_reasons` say why the steps on the node itself are missing, which is acceptable only if it is dead.
 
     `settings_set_before_drain` names what a drain would set but finds already set. The drain's record keeps these
     names, and the undrain omits each step whose `driver_args["clears"]` is one of them.
@@ -50,6 +51,7 @@ class LifecycleSteps(NamedTuple):
     data_steps: tuple[Step, ...] = ()
     final_steps: tuple[Step, ...] = ()
     listening_services: tuple[ListeningService, ...] = ()
+    unread_reasons: tuple[str, ...] = ()
 
     def steps_preserving(self, settings: Collection[str]) -> tuple[Step, ...]:
         return tuple(step for step in self.steps if step.driver_args.get("clears") not in settings)
@@ -70,6 +72,7 @@ def concatenate_steps(parts: list[LifecycleSteps]) -> LifecycleSteps:
         data_steps=tuple(step for part in parts for step in part.data_steps),
         final_steps=tuple(step for part in parts for step in part.final_steps),
         listening_services=tuple(service for part in parts for service in part.listening_services),
+        unread_reasons=tuple(reason for part in parts for reason in part.unread_reasons),
     )
 
 

@@ -73,6 +73,7 @@ def remove_first_node(office: Office) -> None:
     window.click(dialog.review_button)
     _run_plan(office, "remove-node-plan")
     assert window.clicks - clicks_before <= MAX_CLICKS
+    assert lab.exec(1, "pgrep", "-f", "nascluster-prometheus", check=False).stdout == ""
     lab.poweroff(1)
     _wait_until_healthy(office, _REMAINING)
     profile = window.controller.state.profile

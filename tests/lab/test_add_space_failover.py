@@ -23,7 +23,7 @@ from tests.lab.services.shares import SMB_USER
 from tests.lab.smb_cluster import create_user, run_app, smbclient
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
-SUBPARTS = ("second_disk", "unequal", "four_nodes")
+SUBPARTS = ("unequal", "four_nodes")
 SHARE = "projects"
 MIB = 1 << 20
 GIB = 1 << 30
@@ -51,7 +51,7 @@ LAYOUTS = {
 }
 
 
-@pytest.fixture(scope="module", params=SUBPARTS)
+@pytest.fixture(scope="module", params=list(LAYOUTS))
 def layout(request: pytest.FixtureRequest) -> Layout:
     return LAYOUTS[request.param]
 

@@ -35,7 +35,7 @@ from tests.lab.smb_cluster import WritingClient, smbclient
 from tests.lab.test_shares_from_bare import run_form, run_plan
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
-SUBPARTS = ("failover", "gluster")
+SUBPARTS = ("gluster",)
 PART_TIME_LIMIT = 4800
 MAX_CLICKS = 8
 ARCHIVE_FILES = 24
@@ -67,7 +67,7 @@ KINDS = {
 }
 
 
-@pytest.fixture(scope="module", params=SUBPARTS)
+@pytest.fixture(scope="module", params=list(KINDS))
 def kind(request: pytest.FixtureRequest) -> Kind:
     return KINDS[request.param]
 
@@ -206,4 +206,5 @@ def test_second_year(kind: Kind, cluster: Lab, tmp_path: Path, output: Path) -> 
         texts.update(line for mail in mails for line in (mail.subject, *mail.text.splitlines()))
         assert sorted(filter(CEPH_WORDS.search, texts)) == []
         assert not office.mail.has_subject("do not work")
+        assert not office.mail.has_subject("cannot be reached")
         assert office.mail.has_subject("the failed disk in nas3 has been replaced"), office.mail.subjects()

@@ -251,7 +251,9 @@ def lifecycle_steps(state: MonitoringState, node: str, event: LifecycleEvent) ->
     if node_state is None:
         return LifecycleSteps()
     if event == LifecycleEvent.LEAVE and (alerting_nodes or unreachable_central_nodes(state) == [node]):
-        return _leave_steps(state, node_state, alerting_nodes or [node])
+        # A Prometheus that stayed behind would report all other nodes as unreachable.
+        reasons = (node_state.error,) if node_state.unreachable else ()
+        return _leave_steps(state, node_state, alerting_nodes or [node])._replace(unread_reasons=reasons)
     is_usable = not node_state.unreachable and not is_unmanaged(node_state.component(PROMETHEUS_SERVER))
     if event == LifecycleEvent.JOIN and alerting_nodes and is_usable:
         return LifecycleSteps(

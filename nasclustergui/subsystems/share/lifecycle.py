@@ -37,7 +37,7 @@ def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job
     if event is LifecycleEvent.LEAVE:
         facts = read_smb_facts(cluster, job)
         part = with_nfs_removal(leave_steps(facts, node), facts.share_state, node)
-        part = part._replace(steps=(*_handover_steps(facts.share_state, node), *part.steps))
+        part = part._replace(data_steps=_handover_steps(facts.share_state, node))
         if node not in cluster.nodes:
             return part
         imports = read_import_leave_steps(cluster.nodes[node], job, has_responded=node in facts.nodes)
@@ -46,7 +46,7 @@ def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job
 
 
 def _handover_steps(state: ShareState | None, node: str) -> tuple[Step, ...]:
-    """Flush and move a leaving node's failover volumes, and see them mounted elsewhere, before its CTDB stops."""
+    """Flush and move a leaving node's failover volumes, while the monitoring still sees them there."""
     if state is None or all(volume.holder != node for volume in state.failover_volumes.values()):
         return ()
     return lifecycle_steps(state, node, LifecycleEvent.DRAIN).steps

@@ -29,7 +29,7 @@ from nasclustergui.cluster.membership.leave.model import (
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity, sort_by_severity
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import format_count
@@ -124,6 +124,10 @@ def _obstacles(facts: NodeRemovalFacts, profile: Profile) -> Iterator[PreflightF
     if facts.join_facts.machine is None and not facts.is_dead:
         text = _("{node} is running, but login failed: {reason}").format(node=facts.node, reason=facts.login_error)
         yield critical_finding(text, _("Fix the login first. Removing a running node requires access to it."))
+    elif facts.lifecycle_steps.unread_reasons and not facts.is_dead:
+        text = _("{node} is running, but not all of its services could be read.").format(node=facts.node)
+        hint = _("Try again when the machine is less busy.")
+        yield critical_finding(text, join_sentences(*facts.lifecycle_steps.unread_reasons, hint))
     if facts.gluster_peer is None and (possible_match := identity_caveat(facts.gluster, facts.node)):
         yield critical_finding(
             possible_match, _("If this is the same machine, enter that name as its host in the cluster settings.")

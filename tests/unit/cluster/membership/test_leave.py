@@ -26,7 +26,7 @@ from nasclustergui.machines.model import NodesState, NodeState
 from nasclustergui.remote.keyvalue.types import KeyValue
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystem import LifecycleSteps
+from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.etcd.events import events_between
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
@@ -34,7 +34,9 @@ from nasclustergui.subsystems.gluster.model import GlusterState, PeerState, Task
 from nasclustergui.subsystems.gluster.node_components import describe_file_impact
 from nasclustergui.subsystems.gluster.peers.plans import plan_detach
 from nasclustergui.subsystems.gluster.volumes import plans
+from nasclustergui.subsystems.monitoring.plans import lifecycle_steps as monitoring_steps
 from tests.recorded.pools import GIB, peer, state, task, volume, with_bricks
+from tests.support.monitoring_states import with_standby
 from tests.support.node_removal_states import DATA, ETCD, MEMBERS, PEERS, PROFILE, disk, drained, leaving
 
 BRICK = "node3:/bricks/d1/data0"
@@ -54,6 +56,13 @@ def refusal(facts: NodeRemovalFacts) -> InvalidInput:
     with pytest.raises(InvalidInput) as caught:
         removal(facts)
     return caught.value
+
+
+def test_running_node_stays_while_its_monitoring_cannot_be_read() -> None:
+    monitoring = with_standby()
+    unread = replace(monitoring.nodes[2], unreachable=True, error="No response within 13 s")
+    steps = monitoring_steps(replace(monitoring, nodes=(*monitoring.nodes[:2], unread)), "node3", LifecycleEvent.LEAVE)
+    assert "No response within 13 s" in refusal(replace(leaving(), lifecycle_steps=steps)).hint
 
 
 # ---- Drain record
