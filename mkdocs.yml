@@ -351,6 +351,7 @@ nav:
           - design/share-coherence.md
           - design/share-speed.md
           - design/failover-volumes.md
+          - design/disk-replacement.md
           - design/usable-space.md
           - design/failover-rescue.md
           - design/one-name.md

@@ -191,4 +191,4 @@ def test_upgrade_brings_the_settings_to_an_existing_cluster(office: Lab) -> None
     run_app(office, "cluster", "upgrade", "--yes")
     assert float(office.exec(1, "ceph", "config", "get", "mon", REBUILD_OPTION).stdout) == 2
     assert memory_targets(office, 1) == {1920 * MIB}
-    assert ask(office, "--what-to-buy")["purchases"]
+    assert ask(office, "--what-to-buy=10GiB")["purchases"]

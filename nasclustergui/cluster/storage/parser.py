@@ -23,8 +23,8 @@ def _add_space_command(commands: CommandGroup) -> None:
     command.add_argument("--size", default="", help=_("the new size of a failover volume (default: all the room)"))
     questions = command.add_mutually_exclusive_group()
     questions.add_argument("--estimate", action="store_true", help=_("only show what the disks would gain"))
-    text = _("only show which disks would add this much space (default: as much again)")
-    questions.add_argument("--what-to-buy", nargs="?", const="", metavar="SIZE", help=text)
+    text = _("only show which disks would add this much space, such as 4TB")
+    questions.add_argument("--what-to-buy", default="", metavar="SIZE", help=text)
 
 
 def _add_replace_disk(commands: CommandGroup) -> None:

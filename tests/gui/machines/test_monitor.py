@@ -15,7 +15,9 @@ from tests.gui.whole_window import ImmediateJobs
 
 def one_node(*filesystems: FileSystem) -> Mock:
     node = Mock(online=True, filesystems=filesystems)
-    return Mock(nodes=Mock(nodes=[node]), components_on=lambda _node: (), state_of=lambda _subsystem: None)
+    state = Mock(nodes=Mock(nodes=[node]), components_on=lambda _node: (), state_of=lambda _subsystem: None)
+    state.discovery.data_disks = {}
+    return state
 
 
 @pytest.mark.usefixtures("qtbot")

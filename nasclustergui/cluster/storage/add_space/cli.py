@@ -26,7 +26,7 @@ def add_space(session: Session, options: Namespace) -> Exit:
     volume = facts.require_volume(options.volume)
     for error in facts.errors:
         print_stderr(error)
-    if options.what_to_buy is not None:
+    if options.what_to_buy:
         _print_purchases(volume, wanted, options)
         return Exit.OK
     disks = list(named_disks(facts, volume, options.disks))

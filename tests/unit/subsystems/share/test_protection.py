@@ -3,6 +3,7 @@
 from argparse import Namespace
 from dataclasses import replace
 from types import SimpleNamespace
+from unittest.mock import MagicMock
 
 import pytest
 
@@ -181,8 +182,9 @@ def test_pruning_the_snapshots_of_an_earlier_schedule_needs_confirmation() -> No
 
 
 @pytest.mark.parametrize(("state", "count"), [(UNPROTECTED, 1), (HEALTHY, 0)])
-def test_upgrade_points_to_the_plan(state: ShareState, count: int) -> None:
-    notes = (each for each in read_corrections(state, None, None, None) if isinstance(each, Consequence))
+def test_upgrade_points_to_the_plan(state: ShareState, count: int, monkeypatch) -> None:
+    monkeypatch.setattr("nasclustergui.subsystems.share.corrections.read_pool_facts", lambda _node, _job: None)
+    notes = (each for each in read_corrections(state, None, MagicMock(), None) if isinstance(each, Consequence))
     assert sum("share protect" in note.text for note in notes) == count
 
 
