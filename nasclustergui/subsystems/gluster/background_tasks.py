@@ -14,6 +14,7 @@ class WaitFor:
     BENCHMARK_RESULTS = "benchmark_results"
     BITROT_HEALED = "bitrot_healed"
     BRICKS_DRAINED = "removal"
+    NEW_BRICK_SETTLED = "disk_settled"
     NEW_BRICK_ONLINE = "disk_up"
     NEW_BRICK_HEALED = "disk_heal"
     NEW_BRICK_VERIFIED = "disk_verify"

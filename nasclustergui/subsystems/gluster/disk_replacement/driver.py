@@ -34,12 +34,22 @@ from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, 
 from nasclustergui.subsystems.gluster.pool import Pool, TaskWaiter, query_in_parallel
 from nasclustergui.subsystems.gluster.replicas.comparison_wait import wait_after_heal
 
+SETTLE_SECONDS = 7.0  # glusterd tries to connect every 3 s
 START_POLL_INTERVAL = 1.0  # seconds between polls while waiting for the brick to start
 VERIFY_INTERVAL = 3.0  # seconds between two file counts
 VERIFY_STALL_TIMEOUT = 60.0  # seconds without a growing file count after which verification fails
 COUNT_TIMEOUT = 3600.0  # seconds allowed for counting the entries of one brick
 RETRIGGER_INTERVAL = 30.0  # seconds without progress after which the heal is triggered again
 OFFLINE_TIMEOUT = 10.0  # seconds that the brick may be offline before the heal counts as interrupted
+
+
+def let_brick_settle(_pool: Pool, _step: Step, job: Job) -> None:
+    """Wait until glusterd has connected to the brick that it has just started, which no command shows.
+
+    A `start force` before that registers the brick's port twice; see docs/design/gluster-facts.md.
+    """
+    job.report_progress(_("Waiting for glusterd to connect to the new brick"))
+    job.sleep(SETTLE_SECONDS)
 
 
 def follow_disk_up(pool: Pool, step: Step, job: Job) -> None:
@@ -318,6 +328,7 @@ def _incomplete_error(name: str, counts: Mapping[str, int | None], unhealed: str
 
 
 TASK_WAITERS: Mapping[str, TaskWaiter] = {
+    WaitFor.NEW_BRICK_SETTLED: let_brick_settle,
     WaitFor.NEW_BRICK_ONLINE: follow_disk_up,
     WaitFor.NEW_BRICK_HEALED: follow_disk_heal,
     WaitFor.NEW_BRICK_VERIFIED: follow_disk_verify,

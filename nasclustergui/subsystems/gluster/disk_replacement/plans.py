@@ -491,9 +491,10 @@ def _brick_change_step(
     """Return a step that removes the brick `old` or its content."""
     preconditions = [*same_started_volume(volume), NoTaskRunning(volume.name), *extra_preconditions]
     risk = Risk.DESTRUCTIVE if only_copy else Risk.CAUTION
-    return gluster_step(
+    step = gluster_step(
         title, node, command, preconditions, driver_args={"old": old}, undo_text=_("Cannot be undone"), risk=risk
     )
+    return replace(step, background_task=WaitFor.NEW_BRICK_SETTLED) if "commit" in command.argv else step
 
 
 def _stop_step(volume: Volume, brick: str, node: str, only_copy: OnlyGoodCopy | None) -> Step:

@@ -288,7 +288,7 @@ def test_reset_stops_prepares_commits_heals_and_verifies() -> None:
     ]
     prepare = plan.steps[1]
     assert (prepare.node, prepare.command.argv[3:]) == ("node3", ("sh", BRICK.path, "/bricks/d1", ""))
-    assert [s.background_task for s in plan.steps[3:]] == ["disk_up", "disk_heal", "disk_verify"]
+    assert [s.background_task for s in plan.steps[2:]] == ["disk_settled", "disk_up", "disk_heal", "disk_verify"]
     assert "disk_not_only_copy" in plan.steps[0].precondition
     assert "disk_ready" in plan.steps[2].precondition
     assert plan.risk is Risk.CAUTION
