@@ -90,7 +90,8 @@ def test_dying_disk_is_swapped_in_its_slot_and_the_interrupted_plan_continues(cl
     old = serial_of(cluster, 3, device)
     replacement.let_smart_fail(cluster, 3, old)
     with judged_writer(cluster):
-        replace_disk(cluster, 3, "--take-out")
+        taken_out = run_app(cluster, "storage", "replace-disk", "node3", "--take-out", "--yes", "--confirm=node3")
+        assert "Volume files: 2 of 3 replicas online" in taken_out
         assert f"Disk {old} in node3 waits for its replacement" in problem_titles(cluster)
         cluster.swap_disk(3, device)
         cluster.exec(3, "install", "-m", "755", "/dev/stdin", "/usr/local/sbin/mount", text="#!/bin/sh\nexit 1\n")

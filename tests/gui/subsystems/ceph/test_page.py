@@ -50,7 +50,7 @@ def test_every_core_tab_has_rows(qtbot: QtBot, output: Path, colours: str, langu
 def test_check_is_explained_and_recovery_is_estimated() -> None:
     page = page_with(degraded())
     next_step = page.health.explanation.values_by_name()["Next step"]
-    assert "If the disk is sound, restart the OSD. If it has failed, replace it" in next_step
+    assert "If the disk is sound, restart the OSD. If it has failed, use “Replace disk…”" in next_step
     assert page.health.activity_card.values_by_name()["Progress"].split()[:2] == ["50", "%"]
     assert page.health.activity_card.values_by_name()["Time left"].startswith("about 2")
     page.set_state(healthy())
