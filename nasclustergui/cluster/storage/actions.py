@@ -24,4 +24,4 @@ def disk_actions() -> list[RowAction]:
 
 
 def volume_actions() -> list[RowAction]:
-    return [RowAction("add-space", _("Add space…"), "plus"), RowAction("open", _("Details"), "arrow-right")]
+    return [RowAction("add-space", _("Add space…"), "plus"), RowAction("show", _("Show volume"), "arrow-right")]

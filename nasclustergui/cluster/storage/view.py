@@ -46,8 +46,6 @@ class StorageDisksTable(ActionTable):
 
 
 class StorageVolumesTable(ActionTable):
-    default_action = "open"
-
     def __init__(self, profile: Profile) -> None:
         super().__init__(
             BackgroundReader(),
@@ -59,12 +57,15 @@ class StorageVolumesTable(ActionTable):
         )
         self.action_set.handlers = {
             "add-space": lambda volume: self.command_requested.emit(f"{ADD_SPACE_ACTION}:{volume.name}"),
-            "open": lambda volume: self.command_requested.emit(volume.open_action_id),
+            "show": lambda volume: self.command_requested.emit(volume.open_action_id),
         }
 
     def object_path(self, row: Row) -> str:
         assert isinstance(row.data, StorageVolume)
         return row.data.object_path
+
+    def describe_row(self, row: Row) -> RowDescription:
+        return RowDescription(_("Volume"), depends_on=[self.object_path(row)])
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         return "database", _("No volumes"), _("GlusterFS volumes and failover volumes are listed here."), ()
