@@ -38,7 +38,7 @@ _DATA = re.compile(  # Not translated: names in the cluster, products, units, da
     r"^(?:DOWN|DRAIN|MAINT|NOLB)$|"  # HAProxy's server states
     r"^@?(?:alice|bob|interns|sales)$|"  # SMB users and groups
     r"^admin(?:@|$)|"  # An SSH user
-    r"\b(?:web|office|fra-storage|data|media|archive|scratch|vm-images|smb|nfs|api|grafana|"
+    r"\b(?:web|office|fra-storage|data|fast|media|archive|scratch|vm-images|smb|nfs|api|grafana|"
     r"Rack|root|sd[a-z]|HDD|SSD|NVMe|Debian|GNU|Linux|bookworm|GlusterFS|HAProxy|etcd|min|cpu|xff|[KMGT]iB)\b|"
     r"[\w.-]*[\d/][\w./-]*"
 )

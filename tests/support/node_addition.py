@@ -8,6 +8,7 @@ from nasclustergui.cluster.membership.add.plans import plan_add_node
 from nasclustergui.cluster.membership.add.workflow import AdditionProposal
 from nasclustergui.cluster.setup.checks.model import SetupCheck, SetupFinding
 from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.machines.block_devices.model import DiskFinding, DiskFindingKind
@@ -34,7 +35,9 @@ def addition_plan(*, has_backup: bool = False) -> Plan:
 
 
 def proposal() -> AdditionProposal:
-    finding = SetupFinding("nas4", SetupCheck.SIZING, Severity.WARN, "2 cores, 4.0 GiB of memory", "Add memory.")
+    text = ngettext("{n} core, {memory} of memory", "{n} cores, {memory} of memory", 2).format(n=2, memory="4.0 GiB")
+    advice = _("For production, give each machine 4 cores and 8 GB of memory.")
+    finding = SetupFinding("nas4", SetupCheck.SIZING, Severity.WARN, text, advice)
     blank = (BLANK_DISK, SECOND_DISK)
     return AdditionProposal((finding,), (*blank, USED_DISK), blank, blank, addition_plan())
 
